@@ -53,6 +53,7 @@ class DsfmNodeIT {
         private final Process process;
         private final OutputStream input;
         private final Thread reader;
+        private volatile boolean isKilled;
 
         NodeProcess(String id, Map<String, String> environment) throws IOException {
             Path bin = Path.of("dsfm-node").toAbsolutePath();
@@ -82,8 +83,17 @@ class DsfmNodeIT {
                     route(message, line);
                 }
             } catch (IOException e) {
-                wrong.add(e.toString());
+                if (!isKilled) { // a kill closes the pipe under its reader, and may cut a line short
+                    wrong.add(e.toString());
+                }
             }
+        }
+
+        /** SIGKILL; returns once nothing more comes from it. */
+        void kill() throws InterruptedException {
+            isKilled = true;
+            process.destroyForcibly().waitFor();
+            reader.join();
         }
 
         synchronized void write(String line) {
@@ -207,8 +217,7 @@ class DsfmNodeIT {
                             .toRealPath()
                             .getFileName())
                     .hasToString("java");
-            node.process.destroyForcibly().waitFor(); // SIGKILL
-            node.reader.join();
+            node.kill();
         }
         start(environment);
         for (String id : ALL) {
@@ -224,8 +233,7 @@ class DsfmNodeIT {
         start(Map.of());
         List<String> before = files("dsfm-maelstrom-");
         for (NodeProcess node : nodes.values()) {
-            node.process.destroyForcibly().waitFor();
-            node.reader.join();
+            node.kill();
         }
         assertThat(files("dsfm-maelstrom-")).hasSize(3);
         for (String folder : before) { // younger ones could be those of nodes that are just being started
