@@ -1,7 +1,10 @@
 package io.dsfm.ratis.stream;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -29,6 +32,11 @@ public final class ResultCodec {
     static final int REPLY_AT = SEQUENCE_AT + 48;
 
     private static final int SMALLEST_BODY_BYTES = 48 + 8;
+
+    /** Every result passes here several times, and the compiler does not always optimize a wrapping buffer away. */
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private ResultCodec() {}
 
@@ -61,7 +69,8 @@ public final class ResultCodec {
 
     /** Writes length and checksum in front of the body. */
     static byte[] seal(byte[] record) {
-        ByteBuffer.wrap(record).putInt(record.length - PREFIX_BYTES).putInt(crc(record));
+        INTS.set(record, 0, record.length - PREFIX_BYTES);
+        INTS.set(record, Integer.BYTES, crc(record));
         return record;
     }
 
@@ -87,22 +96,22 @@ public final class ResultCodec {
 
     /** The sequence in a whole record. */
     public static long sequence(byte[] record) {
-        return ByteBuffer.wrap(record).getLong(SEQUENCE_AT);
+        return (long) LONGS.get(record, SEQUENCE_AT);
     }
 
     /** The index of the log entry in a whole record. */
     public static long index(byte[] record) {
-        return ByteBuffer.wrap(record).getLong(INDEX_AT);
+        return (long) LONGS.get(record, INDEX_AT);
     }
 
     /** The client id in a whole record. */
     static long clientId(byte[] record) {
-        return ByteBuffer.wrap(record).getLong(CLIENT_AT);
+        return (long) LONGS.get(record, CLIENT_AT);
     }
 
     /** The chain digest in a whole record. */
     public static long chainDigest(byte[] record) {
-        return ByteBuffer.wrap(record).getLong(CHAIN_AT);
+        return (long) LONGS.get(record, CHAIN_AT);
     }
 
     /**

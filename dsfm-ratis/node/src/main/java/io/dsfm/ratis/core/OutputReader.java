@@ -1,6 +1,9 @@
 package io.dsfm.ratis.core;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /**
  * Reads what a state machine gave for one input from its encoded form.
@@ -8,6 +11,8 @@ import java.nio.ByteBuffer;
  * <p>Threading: one thread; the bytes are not copied.
  */
 public final class OutputReader {
+
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private final ByteBuffer replyBytes;
     private final ByteBuffer rest;
@@ -25,12 +30,11 @@ public final class OutputReader {
 
     /** How many of the encoded bytes are reply and events: those in front, without what was done to timers. */
     public static int resultBytes(byte[] encoded) {
-        ByteBuffer all = ByteBuffer.wrap(encoded);
-        int at = 4 + all.getInt(0);
-        int events = all.getInt(at);
+        int at = 4 + (int) INTS.get(encoded, 0);
+        int events = (int) INTS.get(encoded, at);
         at += 4;
         for (int i = 0; i < events; i++) {
-            at += 8 + all.getInt(at + 4);
+            at += 8 + (int) INTS.get(encoded, at + 4);
         }
         return at;
     }

@@ -56,9 +56,11 @@ final class StreamCheck {
         sequence = resultSequence;
         chainDigest = chain;
         hasLast = true;
-        leadersChains.headMap(resultSequence).clear();
-        Long released = leadersChains.remove(resultSequence);
-        isWrong |= released != null && released != chain;
+        if (!leadersChains.isEmpty()) { // or each result would cost a view of the map
+            leadersChains.headMap(resultSequence).clear();
+            Long released = leadersChains.remove(resultSequence);
+            isWrong |= released != null && released != chain;
+        }
         return isWrong ? Verdict.WRONG : isAnew ? Verdict.STARTS_ANEW : Verdict.GOES_ON;
     }
 
