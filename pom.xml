@@ -583,7 +583,7 @@
                                 <skip>${skipITs}</skip>
                                 <executable>${java.home}/bin/java</executable>
                                 <classpathScope>test</classpathScope>
-                                <commandlineArgs>${jvm.opens} ${jvm.natives} ${jvm.short} -Ddsfm.class-archive=${test.archive} -cp ${project.build.directory}/${project.build.finalName}.jar${path.separator}%classpath io.dsfm.ratis.cli.Dsfm prepare</commandlineArgs>
+                                <commandlineArgs>${jvm.opens} ${jvm.natives} ${jvm.short} -Ddsfm.class-archive=${test.archive} -cp ${project.build.directory}/${project.build.finalName}.jar${path.separator}%classpath io.dsfm.ratis.cli.Dsfm prepare --training=1s</commandlineArgs>
                             </configuration>
                         </execution>
                     </executions>

@@ -58,7 +58,10 @@ archive_flag=-XX:SharedArchiveFile
 if ((${version%%[.+]*} >= 25)); then
     archive_flag=-XX:AOTCache
 fi
-node_flags="-XX:GCTimeRatio=99 $archive_flag=$archive"
+node_flags="-Dio.netty.leakDetection.level=disabled -XX:GCTimeRatio=99 $archive_flag=$archive"
+if ((${version%%[.+]*} == 25)); then
+    node_flags+=" -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1"
+fi
 if (($(getconf _NPROCESSORS_ONLN) <= 4)); then
     node_flags+=" -XX:InlineSmallCode=500 -XX:FreqInlineSize=100"
 fi

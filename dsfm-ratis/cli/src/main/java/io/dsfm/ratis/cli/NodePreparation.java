@@ -28,7 +28,7 @@ final class NodePreparation {
     private static final Logger LOG = LoggerFactory.getLogger(NodePreparation.class);
     /** How long a node may warm up before it joins its group. */
     private static final Duration WARM_UP = Duration.ofSeconds(1);
-    /** With less, the compiler lacks the profiles of much of what a busy node does. */
+    /** Shorter than that of {@code dsfm prepare}, since the group lacks this node meanwhile. */
     private static final Duration TRAINING_LOAD = Duration.ofSeconds(10);
 
     private NodePreparation() {}
@@ -41,7 +41,7 @@ final class NodePreparation {
         }
         long startNanos = System.nanoTime();
         try {
-            if (archive.get().make(training(config))) {
+            if (!archive.get().fits() && make(archive.get(), config, TRAINING_LOAD)) {
                 LOG.info(
                         "from now on nodes start faster with these jars: archive={}, tookMillis={}",
                         archive.get().file(),
@@ -55,13 +55,20 @@ final class NodePreparation {
         }
     }
 
-    /** The command whose process learns what goes into the archive. */
-    static List<String> training(@Nullable Path config) {
-        List<String> command = new ArrayList<>(List.of(WarmUpCommand.NAME));
+    /** Whether the archives of this Java hold profiles of methods, so that a training with requests is of use. */
+    static boolean isProfiled() {
+        return Runtime.version().feature() >= JvmFlags.PROFILED_SINCE;
+    }
+
+    /** Has another process learn what goes into the archive; gives whether that was needed. */
+    static boolean make(ClassArchive archive, @Nullable Path config, Duration load)
+            throws IOException, InterruptedException {
+        Duration useful = isProfiled() ? load : Duration.ZERO;
+        List<String> command = new ArrayList<>(List.of(WarmUpCommand.NAME, "--load-millis=" + useful.toMillis()));
         if (config != null) {
             command.add("--config=" + config.toAbsolutePath());
         }
-        return command;
+        return archive.make(command, useful);
     }
 
     /** Warms this process up; without TLS if there is none to warm up. */
@@ -71,9 +78,9 @@ final class NodePreparation {
         }
     }
 
-    /** The same as a training for the archive of classes: with requests, if the archive has profiles of methods. */
-    static void train(@Nullable NodeConfig config, @Nullable NodeTls tls) throws ConfigException, InterruptedException {
-        Duration load = Runtime.version().feature() >= JvmFlags.PROFILED_SINCE ? TRAINING_LOAD : Duration.ZERO;
+    /** The same as a training for the archive of classes, with requests for so long. */
+    static void train(@Nullable NodeConfig config, @Nullable NodeTls tls, Duration load)
+            throws ConfigException, InterruptedException {
         try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
             WarmUp.train(scratch(), WARM_UP, load, tls == null || config == null ? null : tls.amongItself(config));
         }

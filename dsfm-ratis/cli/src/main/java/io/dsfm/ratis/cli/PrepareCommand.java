@@ -1,9 +1,11 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.config.DurationText;
 import io.dsfm.ratis.warmup.ClassArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -36,6 +38,16 @@ final class PrepareCommand implements Callable<Integer> {
             description = "A node's configuration, for a group with TLS.")
     private @Nullable Path configFile;
 
+    @Option(
+            names = "--training",
+            paramLabel = "DURATION",
+            defaultValue = "40s",
+            converter = DurationConverter.class,
+            description =
+                    "From JDK 25 on: how long a scratch group answers requests, so that nodes know what to compile first"
+                            + " (default: ${DEFAULT-VALUE}). A file with a shorter training is replaced.")
+    private Duration training;
+
     @SuppressWarnings("NullAway.Init") // picocli sets the fields
     PrepareCommand() {}
 
@@ -46,8 +58,14 @@ final class PrepareCommand implements Callable<Integer> {
                         ExitCode.USAGE,
                         "no archive of classes can be used: DSFM_CACHE is 'off', there is no home folder, DSFM_CLASSPATH has"
                                 + " a folder and not jars alone, or the options for the JVM name another archive"));
+        if (NodePreparation.isProfiled()) {
+            PrintWriter err = spec.commandLine().getErr();
+            err.println("dsfm: training with requests for " + DurationText.format(training)
+                    + ", unless that has been done ...");
+            err.flush();
+        }
         try {
-            boolean isMade = archive.make(NodePreparation.training(configFile));
+            boolean isMade = NodePreparation.make(archive, configFile, training);
             PrintWriter out = spec.commandLine().getOut();
             out.println((isMade ? "made " : "there already, or being made: ") + archive.file());
             out.flush();

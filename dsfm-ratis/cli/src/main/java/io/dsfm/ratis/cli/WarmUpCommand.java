@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.tls.NodeTls;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,6 +46,9 @@ final class WarmUpCommand implements Callable<Integer> {
             description = "A node's configuration, with whose TLS to warm up.")
     private @Nullable Path configFile;
 
+    @Option(names = "--load-millis", paramLabel = "N", description = "For how many milliseconds to send requests.")
+    private long loadMillis;
+
     @Override
     public Integer call() throws Exception {
         StateMachineCatalog.load();
@@ -52,7 +56,10 @@ final class WarmUpCommand implements Callable<Integer> {
         NodeConfigReader.parse(EXAMPLE, Path.of("example.yaml"));
         Path file = configFile;
         NodeConfig config = file == null ? null : NodeConfigReader.read(file);
-        NodePreparation.train(config, config == null ? null : NodeTls.load(config, String.valueOf(file)));
+        NodePreparation.train(
+                config,
+                config == null ? null : NodeTls.load(config, String.valueOf(file)),
+                Duration.ofMillis(loadMillis));
         return ExitCode.OK.code();
     }
 }

@@ -203,6 +203,9 @@ final class LauncherTest {
             assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Dx=y"), "node").out)
                     .contains((isFew ? "<-XX:InlineSmallCode=500><-XX:FreqInlineSize=100>" : "CoredumpOnCrash>")
                             + "<-Dx=y><-cp>");
+            assertThat(dsfm(Map.of(), "prepare").out.contains("<-XX:InlineSmallCode=500>"))
+                    .as("the training compiles as nodes do")
+                    .isEqualTo(isFew);
         }
     }
 
@@ -264,7 +267,14 @@ final class LauncherTest {
         java("25");
         String newer = archive(dsfm(cached, "node").out);
         write(Path.of(newer), "");
-        assertThat(dsfm(cached, "node").out).contains("<-XX:AOTCache=" + newer + ">");
+        assertThat(dsfm(cached, "node").out)
+                .contains("<-XX:AOTCache=" + newer + ">", "<-XX:Tier2ProfileDelayFactor=1>");
+        java("27");
+        write(Path.of(archive(dsfm(cached, "node").out)), "");
+        assertThat(dsfm(cached, "node").out)
+                .as("a JVM does not start with a flag that it does not know")
+                .contains("<-XX:AOTCache=")
+                .doesNotContain("ProfileDelayFactor");
 
         Run relative = dsfm(Map.of("DSFM_CACHE", "cache"), "node");
         assertThat(relative.exitCode).isEqualTo(2);

@@ -34,6 +34,15 @@ public final class JvmFlags {
     /** Such JVMs keep profiles of methods in it too, which others do not know. */
     public static final int PROFILED_SINCE = 25;
 
+    /**
+     * JDK 25 waits 100 to 250 times as long as usual before it profiles a method that the training ran but did not optimize. A busy
+     * node would run such methods unoptimized for minutes. The flags are diagnostic ones, which other versions need not know.
+     */
+    private static final List<String> UNDELAYED_PROFILING = Runtime.version().feature() == 25
+            ? List.of(
+                    "-XX:+UnlockDiagnosticVMOptions", "-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=1")
+            : List.of();
+
     /** Options after which a JVM refuses to start with an archive, or that are about another one. */
     private static final Pattern OTHER_ARCHIVE = Pattern.compile(
             "-Xshare.*|-XX:.*(SharedArchive|ArchiveClasses|SharedClassList|LoadedClassList|DynamicDump|AOT).*");
@@ -61,10 +70,12 @@ public final class JvmFlags {
             return List.of();
         }
         boolean isProfiled = Runtime.version().feature() >= PROFILED_SINCE;
-        return Stream.concat(
+        return Stream.of(
+                        UNDELAYED_PROFILING.stream(),
                         Stream.of("-D" + ARCHIVE + "=" + file, (isProfiled ? AOT_CACHE : SHARED_ARCHIVE) + file),
                         (isProfiled ? Stream.of("aot*", "cds*") : Stream.of("cds*"))
                                 .flatMap(tags -> Stream.of("-Xlog:" + tags + "=off", "-Xlog:" + tags + "=off:stderr")))
+                .flatMap(flags -> flags)
                 .toList();
     }
 

@@ -47,6 +47,16 @@ public final class NodeCommandLine {
     private static final String TIERED_STOP = "-XX:TieredStopAtLevel=";
 
     /**
+     * A node optimizes at once what the training has optimized. At Java's own thresholds, the training would end
+     * before it got to the methods that run once for each log entry.
+     */
+    private static final List<String> PROFILING = List.of(
+            TIERED_STOP + "4",
+            "-XX:Tier4InvocationThreshold=1000",
+            "-XX:Tier4MinInvocationThreshold=200",
+            "-XX:Tier4CompileThreshold=3000");
+
+    /**
      * The operating system resets the connections of a killed process after it has freed its memory, which is faster
      * with large pages.
      */
@@ -92,8 +102,8 @@ public final class NodeCommandLine {
     public static List<String> ofTraining(Path archive, int heapMegabytes, List<String> arguments) {
         boolean isProfiled = Runtime.version().feature() >= JvmFlags.PROFILED_SINCE;
         String flag = (isProfiled ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + archive;
-        // There is no profile without the optimizing compiler.
-        List<String> flags = isProfiled ? List.of(flag, TIERED_STOP + "4") : List.of(flag);
+        List<String> flags =
+                isProfiled ? Stream.concat(Stream.of(flag), PROFILING.stream()).toList() : List.of(flag);
         // A JVM makes no profiled one with folders on the class path, though it uses it so.
         String classPath =
                 isProfiled ? JvmFlags.jars().collect(joining(File.pathSeparator)) : JvmFlags.classPathForArchive();

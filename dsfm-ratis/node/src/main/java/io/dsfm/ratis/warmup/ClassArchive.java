@@ -27,14 +27,15 @@ import java.util.concurrent.TimeUnit;
  */
 public final class ClassArchive {
 
-    /** Longer than it takes on a busy machine. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    /** Longer than it takes on a busy machine, besides the time for requests. */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final int HEAP_MEGABYTES = 512;
     private static final int LINES_TOLD = 3;
+    private static final String LOAD_KEY = "loadMillis=";
 
     private final Path file;
-    /** What the archive was made of. */
+    /** What the archive was made of, and in the last line how long it was trained. */
     private final Path origin;
 
     private ClassArchive(Path file) {
@@ -53,32 +54,38 @@ public final class ClassArchive {
         return file;
     }
 
+    /** Whether it is there, made of this Java and these jars. */
+    public boolean fits() throws IOException {
+        return isMadeOf(madeOf(), Duration.ZERO);
+    }
+
     /**
-     * Makes it, unless it is there and fits, or another process makes it at this moment.
+     * Makes it, unless one that fits was trained at least as long, or another process makes it at this moment.
      *
      * @param training the command of {@code dsfm} that warms up and ends
+     * @param load how long that command sends requests
      * @return whether this call has made it
      */
-    public boolean make(List<String> training) throws IOException, InterruptedException {
+    public boolean make(List<String> training, Duration load) throws IOException, InterruptedException {
         String wanted = madeOf();
-        if (isMadeOf(wanted)) {
+        if (isMadeOf(wanted, load)) {
             return false;
         }
         Files.createDirectories(file.toAbsolutePath().getParent());
         try (FileChannel channel =
                         FileChannel.open(beside(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 FileLock lock = channel.tryLock()) {
-            if (lock == null || isMadeOf(wanted)) {
+            if (lock == null || isMadeOf(wanted, load)) {
                 return false;
             }
             Path fresh = beside(".new");
             Files.deleteIfExists(fresh);
             try {
-                train(fresh, training);
+                train(fresh, training, PATIENCE.plus(load));
                 force(fresh);
                 Files.deleteIfExists(origin);
                 Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-                Files.writeString(origin, wanted);
+                Files.writeString(origin, wanted + LOAD_KEY + load.toMillis() + "\n");
             } finally {
                 Files.deleteIfExists(fresh);
             }
@@ -90,10 +97,14 @@ public final class ClassArchive {
         return file.resolveSibling(file.getFileName() + ending);
     }
 
-    private boolean isMadeOf(String wanted) {
+    private boolean isMadeOf(String wanted, Duration load) {
         try {
-            return Files.isRegularFile(file) && Files.readString(origin).equals(wanted);
-        } catch (IOException e) {
+            String noted = Files.readString(origin);
+            String start = wanted + LOAD_KEY;
+            return Files.isRegularFile(file)
+                    && noted.startsWith(start)
+                    && Long.parseLong(noted.substring(start.length()).strip()) >= load.toMillis();
+        } catch (IOException | NumberFormatException e) {
             return false; // not there, or not to be read: it is made anew, or that fails and says why
         }
     }
@@ -115,7 +126,8 @@ public final class ClassArchive {
         return all.toString();
     }
 
-    private static void train(Path fresh, List<String> training) throws IOException, InterruptedException {
+    private static void train(Path fresh, List<String> training, Duration patience)
+            throws IOException, InterruptedException {
         Path said = Files.createTempFile("dsfm-class-archive-", ".log");
         try {
             Process process = new ProcessBuilder(NodeCommandLine.ofTraining(fresh, HEAP_MEGABYTES, training))
@@ -123,8 +135,8 @@ public final class ClassArchive {
                     .redirectOutput(said.toFile())
                     .start();
             try {
-                if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-                    throw new IOException("it took more than " + PATIENCE.toSeconds() + " s");
+                if (!process.waitFor(patience.toSeconds(), TimeUnit.SECONDS)) {
+                    throw new IOException("it took more than " + patience.toSeconds() + " s");
                 }
             } finally {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);

@@ -70,6 +70,7 @@ public final class WarmUp {
     private final Path directory;
     private final Duration limit;
     private final Duration load;
+    private final NodeConfig.Release release;
     private final @Nullable NodeTls tls;
     private final long startNanos = System.nanoTime();
     private final List<Member> nodes = new ArrayList<>();
@@ -77,10 +78,11 @@ public final class WarmUp {
     /** A node, and the surroundings that it was started with. */
     private record Member(Surroundings surroundings, DsfmNode node) {}
 
-    private WarmUp(Path directory, Duration limit, Duration load, @Nullable NodeTls tls) {
+    private WarmUp(Path directory, Duration limit, Duration load, NodeConfig.Release release, @Nullable NodeTls tls) {
         this.directory = directory;
         this.limit = limit;
         this.load = load;
+        this.release = release;
         this.tls = tls;
     }
 
@@ -101,7 +103,7 @@ public final class WarmUp {
      */
     public static int run(Path directory, Duration limit, @Nullable NodeTls tls) throws InterruptedException {
         LOG.info("warming up for some seconds, with what a leader does; --no-warm-up starts without");
-        return new WarmUp(directory, limit, Duration.ZERO, tls).run();
+        return new WarmUp(directory, limit, Duration.ZERO, NodeConfig.Release.COVERED, tls).run();
     }
 
     /**
@@ -111,7 +113,13 @@ public final class WarmUp {
      */
     public static int train(Path directory, Duration limit, Duration load, @Nullable NodeTls tls)
             throws InterruptedException {
-        return new WarmUp(directory, limit, load, tls).run();
+        Duration half = load.dividedBy(2);
+        int rounds = new WarmUp(directory, limit, half, NodeConfig.Release.COVERED, tls).run();
+        if (load.isZero() || rounds == 0) {
+            return rounds;
+        }
+        // Code that is compiled from the profile of one level alone is thrown away at the other.
+        return rounds + new WarmUp(directory, limit, half, NodeConfig.Release.COMMITTED, tls).run();
     }
 
     private int run() throws InterruptedException {
@@ -283,7 +291,7 @@ public final class WarmUp {
                 members,
                 WarmUpMachine.Provider.APPLICATION,
                 List.of(variant),
-                NodeConfig.Release.COVERED,
+                release,
                 NodeConfig.Arbitration.DEFAULT,
                 NodeConfig.Timeouts.DEFAULT
                         .withElection(Duration.ofMillis(150), Duration.ofMillis(300))

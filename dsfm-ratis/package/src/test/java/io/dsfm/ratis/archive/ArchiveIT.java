@@ -52,13 +52,18 @@ final class ArchiveIT {
         Path cache = elsewhere.resolve("cache");
         String dsfm = home + "/bin/dsfm";
         Map<String, String> cached = Map.of("DSFM_CACHE", cache.toString());
-        CompletableFuture<Run> other = CompletableFuture.supplyAsync(() -> run(cached, dsfm, "prepare"));
-        Run one = run(cached, dsfm, "prepare");
+        CompletableFuture<Run> other =
+                CompletableFuture.supplyAsync(() -> run(cached, dsfm, "prepare", "--training=1s"));
+        Run one = run(cached, dsfm, "prepare", "--training=1s");
 
         assertThat(List.of(one, other.get())).allMatch(Run::isGood);
         assertThat(one.output() + other.get().output())
                 .containsOnlyOnce("made ")
                 .contains("there already");
+        assertThat(run(cached, dsfm, "prepare", "--training=500ms").output()).contains("there already");
+        assertThat(run(cached, dsfm, "prepare", "--training=2s").output())
+                .as("a longer training replaces it, if it has profiles")
+                .containsPattern(Runtime.version().feature() >= 25 ? "(?m)^made " : "there already");
         assertThat(loadedFrom(cached)).contains("shared objects file");
 
         Path jar;
