@@ -16,6 +16,7 @@ import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.warmup.WarmUp;
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -195,7 +196,9 @@ public final class GroupContestant implements Contestant {
     }
 
     @Override
-    public ClusterClient connect(Cluster cluster) {
-        return GroupConnection.open(cluster);
+    public ClusterClient connect(Cluster cluster) throws IOException {
+        GroupConnection connection = GroupConnection.open(cluster);
+        String times = System.getenv("BENCH_REQUEST_TIMES");
+        return times == null ? connection : new TimedConnection(connection, Path.of(times));
     }
 }

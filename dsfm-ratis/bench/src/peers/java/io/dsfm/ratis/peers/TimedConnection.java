@@ -1,0 +1,56 @@
+package io.dsfm.ratis.peers;
+
+import bench.peers.ClusterClient;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Records when each request was sent and answered, for {@link SlowRequests}: two longs of {@link System#nanoTime} each.
+ *
+ * <p>Threading: as {@link ClusterClient}.
+ */
+final class TimedConnection implements ClusterClient {
+
+    private final GroupConnection connection;
+    private final DataOutputStream times;
+
+    TimedConnection(GroupConnection connection, Path file) throws IOException {
+        this.connection = connection;
+        this.times = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> submit(byte[] request) {
+        long sentNanos = System.nanoTime();
+        return connection.submit(request).whenComplete((reply, failure) -> record(sentNanos, System.nanoTime()));
+    }
+
+    private synchronized void record(long sentNanos, long answeredNanos) {
+        try {
+            times.writeLong(sentNanos);
+            times.writeLong(answeredNanos);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public int leader() {
+        return connection.leader();
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+        try {
+            times.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.cluster.ClusterOptions;
+import io.dsfm.ratis.cluster.LocalCluster;
+import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.ratis.proto.Status;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+
+/**
+ * Times snapshots, takeovers and restarts of a group that runs {@link Ballast}, and checks every reply.
+ *
+ * <p>Threading: the main thread sends one request at a time, while others take snapshots or restart a node.
+ */
+public final class Restarts {
+
+    private static final int NODES = 3;
+    private static final int KILLS = 3;
+    private static final int SPARE_HEAP_MEGABYTES = 512;
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final LocalCluster cluster;
+    private final GroupClient client;
+    private long inputs;
+
+    private Restarts(LocalCluster cluster, GroupClient client) {
+        this.cluster = cluster;
+        this.client = client;
+    }
+
+    /** Arguments: an empty directory, and the size of the state in mebibytes. */
+    public static void main(String[] arguments) {
+        int mebibytes = Integer.parseInt(arguments[1]);
+        ClusterOptions options = ClusterOptions.of(
+                        Ballast.NAME, Path.of(arguments[0]), Collections.nCopies(NODES, List.of(Ballast.NAME)))
+                .withHeapMegabytes(2 * mebibytes + SPARE_HEAP_MEGABYTES);
+        try (LocalCluster cluster = LocalCluster.start(options);
+                GroupClient client = GroupClient.connect(ClientOptions.builder(cluster.clientAddresses())
+                        .deadline(PATIENCE)
+                        .build())) {
+            new Restarts(cluster, client).run(mebibytes);
+        }
+    }
+
+    private void run(int mebibytes) {
+        System.err.println("filling the state ...");
+        submit(0);
+        for (int i = 0; i < mebibytes; i++) {
+            submit(1);
+        }
+        for (NodeProcess node : cluster.nodes()) {
+            boolean leads = node.equals(cluster.awaitPrimary(PATIENCE));
+            time("snapshot of " + (leads ? "the leader" : "a follower"), () -> snapshot(node));
+        }
+        for (int i = 0; i < KILLS; i++) {
+            NodeProcess leader = cluster.awaitPrimary(PATIENCE);
+            long startNanos = System.nanoTime();
+            leader.kill();
+            submit(0);
+            System.out.printf(Locale.ROOT, "takeover: %.3f s%n", secondsSince(startNanos));
+            leader.awaitExit();
+            time("restart until level", () -> restart(leader));
+        }
+    }
+
+    private void time(String what, Runnable action) {
+        long startNanos = System.nanoTime();
+        CompletableFuture<Double> seconds =
+                CompletableFuture.runAsync(action).thenApply(done -> secondsSince(startNanos));
+        double slowest = 0;
+        do {
+            long sentNanos = System.nanoTime();
+            submit(0);
+            slowest = Math.max(slowest, secondsSince(sentNanos));
+            LockSupport.parkNanos(PAUSE_NANOS);
+        } while (!seconds.isDone());
+        System.out.printf(Locale.ROOT, "%s: %.2f s, slowest result %.3f s%n", what, seconds.join(), slowest);
+    }
+
+    private static void snapshot(NodeProcess node) {
+        try (NodeClient asked = NodeClient.connect(node.clientAddress(), node.config().group(), PATIENCE)) {
+            asked.snapshot().join();
+        }
+    }
+
+    private void restart(NodeProcess node) {
+        node.restart(PATIENCE, UnaryOperator.identity());
+        long committed = cluster.awaitPrimary(PATIENCE).status().orElseThrow().getCommitIndex();
+        long startNanos = System.nanoTime();
+        while (node.status().map(Status::getAppliedIndex).orElse(-1L) < committed) {
+            if (secondsSince(startNanos) > PATIENCE.toSeconds()) {
+                throw new IllegalStateException("a node does not catch up: node=" + node.id() + "\n" + node.logTail());
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private void submit(int mebibytes) {
+        byte[] reply = client.submit(new byte[] {(byte) mebibytes}).join().reply();
+        long count = ByteBuffer.wrap(reply).getLong();
+        inputs++;
+        if (count != inputs) {
+            throw new IllegalStateException("a wrong reply: count=" + count + ", expected=" + inputs);
+        }
+    }
+
+    private static double secondsSince(long startNanos) {
+        return (System.nanoTime() - startNanos) / 1e9;
+    }
+}
