@@ -80,7 +80,7 @@ final class NodeCommand implements Callable<Integer> {
         DataDirectory.check(config, chosen.version(config));
 
         if (!startsCold) {
-            NodePreparation.prepare(configFile);
+            NodePreparation.prepare(configFile, tls != null);
             NodePreparation.run(config, tls);
         }
         PrintWriter err = spec.commandLine().getErr();

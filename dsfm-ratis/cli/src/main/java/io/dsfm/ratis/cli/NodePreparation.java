@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.warmup.ClassArchive;
+import io.dsfm.ratis.warmup.Training;
 import io.dsfm.ratis.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,14 +35,14 @@ final class NodePreparation {
     private NodePreparation() {}
 
     /** Makes the archive of classes if this program is to have one, and has none that fits. A node starts without, too. */
-    static void prepare(Path config) throws InterruptedException {
+    static void prepare(Path config, boolean hasTls) throws InterruptedException {
         Optional<ClassArchive> archive = ClassArchive.ofThisProgram();
         if (archive.isEmpty()) {
             return;
         }
         long startNanos = System.nanoTime();
         try {
-            if (!archive.get().fits() && make(archive.get(), config, TRAINING_LOAD)) {
+            if (archive.get().makeIfMissing(training(config, hasTls, TRAINING_LOAD))) {
                 LOG.info(
                         "from now on nodes start faster with these jars: archive={}, tookMillis={}",
                         archive.get().file(),
@@ -60,15 +61,14 @@ final class NodePreparation {
         return Runtime.version().feature() >= JvmFlags.PROFILED_SINCE;
     }
 
-    /** Has another process learn what goes into the archive; gives whether that was needed. */
-    static boolean make(ClassArchive archive, @Nullable Path config, Duration load)
-            throws IOException, InterruptedException {
+    /** How another process learns what goes into the archive. */
+    static Training training(@Nullable Path config, boolean hasTls, Duration load) {
         Duration useful = isProfiled() ? load : Duration.ZERO;
         List<String> command = new ArrayList<>(List.of(WarmUpCommand.NAME, "--load-millis=" + useful.toMillis()));
         if (config != null) {
             command.add("--config=" + config.toAbsolutePath());
         }
-        return archive.make(command, useful);
+        return new Training(command, useful, hasTls);
     }
 
     /** Warms this process up; without TLS if there is none to warm up. */
@@ -78,11 +78,13 @@ final class NodePreparation {
         }
     }
 
-    /** The same as a training for the archive of classes, with requests for so long. */
-    static void train(@Nullable NodeConfig config, @Nullable NodeTls tls, Duration load)
+    /** The same as a training for the archive of classes, with requests for so long; gives whether it succeeded. */
+    static boolean train(@Nullable NodeConfig config, @Nullable NodeTls tls, Duration load)
             throws ConfigException, InterruptedException {
         try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
-            WarmUp.train(scratch(), WARM_UP, load, tls == null || config == null ? null : tls.amongItself(config));
+            return WarmUp.train(
+                            scratch(), WARM_UP, load, tls == null || config == null ? null : tls.amongItself(config))
+                    > 0;
         }
     }
 

@@ -1,6 +1,9 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.config.DurationText;
+import io.dsfm.ratis.child.JvmFlags;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.warmup.ClassArchive;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -52,22 +55,23 @@ final class PrepareCommand implements Callable<Integer> {
     PrepareCommand() {}
 
     @Override
-    public Integer call() throws CommandException, InterruptedException {
+    public Integer call() throws CommandException, ConfigException, InterruptedException {
         ClassArchive archive = ClassArchive.ofThisProgram()
                 .orElseThrow(() -> new CommandException(
                         ExitCode.USAGE,
                         "no archive of classes can be used: DSFM_CACHE is 'off', there is no home folder, DSFM_CLASSPATH has"
                                 + " a folder and not jars alone, or the options for the JVM name another archive"));
-        if (NodePreparation.isProfiled()) {
-            PrintWriter err = spec.commandLine().getErr();
-            err.println("dsfm: training with requests for " + DurationText.format(training)
-                    + ", unless that has been done ...");
-            err.flush();
+        Path file = configFile;
+        boolean hasTls = file != null && NodeTls.load(NodeConfigReader.read(file), file.toString()) != null;
+        if (!NodePreparation.isProfiled() && spec.commandLine().getParseResult().hasMatchedOption("--training")) {
+            tell("--training has no effect on Java " + Runtime.version().feature() + ", only from "
+                    + JvmFlags.PROFILED_SINCE + " on");
         }
         try {
-            boolean isMade = NodePreparation.make(archive, configFile, training);
+            boolean isMade =
+                    archive.make(NodePreparation.training(file, hasTls, training), step -> tell(step + " ..."));
             PrintWriter out = spec.commandLine().getOut();
-            out.println((isMade ? "made " : "there already, or being made: ") + archive.file());
+            out.println((isMade ? "made " : "there already: ") + archive.file());
             out.flush();
         } catch (IOException e) {
             throw new CommandException(
@@ -76,5 +80,11 @@ final class PrepareCommand implements Callable<Integer> {
                     e);
         }
         return ExitCode.OK.code();
+    }
+
+    private void tell(String message) {
+        PrintWriter err = spec.commandLine().getErr();
+        err.println("dsfm: " + message);
+        err.flush();
     }
 }

@@ -56,10 +56,10 @@ final class WarmUpCommand implements Callable<Integer> {
         NodeConfigReader.parse(EXAMPLE, Path.of("example.yaml"));
         Path file = configFile;
         NodeConfig config = file == null ? null : NodeConfigReader.read(file);
-        NodePreparation.train(
+        boolean isTrained = NodePreparation.train(
                 config,
                 config == null ? null : NodeTls.load(config, String.valueOf(file)),
                 Duration.ofMillis(loadMillis));
-        return ExitCode.OK.code();
+        return (isTrained ? ExitCode.OK : ExitCode.FAILED).code();
     }
 }

@@ -281,6 +281,24 @@ final class LauncherTest {
         assertThat(relative.err).contains("DSFM_CACHE is 'cache'; accepted: ");
     }
 
+    @Test
+    void theNewerOfAnImagesArchiveAndTheUsersCounts() throws Exception {
+        write(home.resolve("lib/dsfm-cli-0.1.jar"), "");
+        Map<String, String> cached =
+                Map.of("DSFM_CACHE", folder.resolve("cache").toString());
+        Path own = Path.of(archive(dsfm(cached, "node").out));
+        Path ofImage = home.toRealPath().resolve("cache").resolve(own.getFileName());
+        write(ofImage, "");
+        Files.setLastModifiedTime(ofImage, FileTime.fromMillis(20_000));
+
+        assertThat(archive(dsfm(cached, "node").out)).isEqualTo(ofImage.toString());
+        assertThat(archive(dsfm(cached, "prepare").out)).isEqualTo(own.toString());
+        write(own, "");
+        assertThat(archive(dsfm(cached, "node").out)).isEqualTo(own.toString());
+        Files.setLastModifiedTime(own, FileTime.fromMillis(10_000));
+        assertThat(archive(dsfm(cached, "node").out)).isEqualTo(ofImage.toString());
+    }
+
     private static String archive(String called) {
         Matcher file = Pattern.compile("<-Ddsfm\\.class-archive=([^>]*)>").matcher(called);
         assertThat(file.find()).as(called).isTrue();

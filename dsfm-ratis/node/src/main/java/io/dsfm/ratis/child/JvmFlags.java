@@ -1,6 +1,7 @@
 package io.dsfm.ratis.child;
 
 import java.io.File;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -71,11 +72,31 @@ public final class JvmFlags {
         }
         boolean isProfiled = Runtime.version().feature() >= PROFILED_SINCE;
         return Stream.of(
-                        UNDELAYED_PROFILING.stream(),
+                        UNDELAYED_PROFILING.stream().filter(flag -> !isSet(flag, others)),
                         Stream.of("-D" + ARCHIVE + "=" + file, (isProfiled ? AOT_CACHE : SHARED_ARCHIVE) + file),
                         (isProfiled ? Stream.of("aot*", "cds*") : Stream.of("cds*"))
                                 .flatMap(tags -> Stream.of("-Xlog:" + tags + "=off", "-Xlog:" + tags + "=off:stderr")))
                 .flatMap(flags -> flags)
+                .toList();
+    }
+
+    /** Whether one of {@code others} gives a value to the same option as a flag of the form {@code NAME=VALUE}. */
+    private static boolean isSet(String flag, List<String> others) {
+        String name = flag.substring(0, flag.indexOf('=') + 1);
+        return !name.isEmpty() && others.stream().anyMatch(other -> other.startsWith(name));
+    }
+
+    /**
+     * The flags with which another JVM lays objects out as this one does, whatever its heap. An archive fits one layout: ZGC and
+     * heaps from 32 GB on do without compressed references.
+     */
+    public static List<String> objectLayout() {
+        return Stream.concat(
+                        System.getProperty("java.vm.compressedOopsMode") == null
+                                ? Stream.of("-XX:-UseCompressedOops")
+                                : Stream.empty(),
+                        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                                .filter(flag -> flag.endsWith("UseCompactObjectHeaders")))
                 .toList();
     }
 

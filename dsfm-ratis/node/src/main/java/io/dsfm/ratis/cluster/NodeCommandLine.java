@@ -102,8 +102,11 @@ public final class NodeCommandLine {
     public static List<String> ofTraining(Path archive, int heapMegabytes, List<String> arguments) {
         boolean isProfiled = Runtime.version().feature() >= JvmFlags.PROFILED_SINCE;
         String flag = (isProfiled ? "-XX:AOTCacheOutput=" : "-XX:ArchiveClassesAtExit=") + archive;
-        List<String> flags =
-                isProfiled ? Stream.concat(Stream.of(flag), PROFILING.stream()).toList() : List.of(flag);
+        List<String> flags = new ArrayList<>(JvmFlags.objectLayout());
+        flags.add(flag);
+        if (isProfiled) {
+            flags.addAll(PROFILING);
+        }
         // A JVM makes no profiled one with folders on the class path, though it uses it so.
         String classPath =
                 isProfiled ? JvmFlags.jars().collect(joining(File.pathSeparator)) : JvmFlags.classPathForArchive();

@@ -2,40 +2,44 @@ package io.dsfm.ratis.warmup;
 
 import io.dsfm.ratis.child.JvmFlags;
 import io.dsfm.ratis.cluster.NodeCommandLine;
+import io.dsfm.ratis.config.DurationText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file in which a JVM finds this program's classes loaded and verified. A JVM of its own makes it: it warms up as a node
  * does, and writes at its end what it has loaded.
  *
- * <p>Threading: any thread. Of several processes that want the same archive one makes it, and the others do without.
+ * <p>Threading: any thread. Of several processes that want the same archive one makes it.
  *
  * <p>Failure: {@link IOException} if it cannot be made; nodes then start as they do without one. A JVM ignores an archive
  * of another Java or of other jars, and nothing half written ever has the archive's name.
  */
 public final class ClassArchive {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ClassArchive.class);
+
     /** Longer than it takes on a busy machine, besides the time for requests. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private static final int HEAP_MEGABYTES = 512;
     private static final int LINES_TOLD = 3;
-    private static final String LOAD_KEY = "loadMillis=";
 
     private final Path file;
-    /** What the archive was made of, and in the last line how long it was trained. */
+    /** Holds its {@link ArchiveOrigin}. */
     private final Path origin;
 
     private ClassArchive(Path file) {
@@ -54,42 +58,77 @@ public final class ClassArchive {
         return file;
     }
 
-    /** Whether it is there, made of this Java and these jars. */
-    public boolean fits() throws IOException {
-        return isMadeOf(madeOf(), Duration.ZERO);
+    /**
+     * Makes it for a node that starts, unless there is one of this Java and these jars, or another process makes it at this moment.
+     * One for other JVM options stays, or nodes that share it would replace it at each start.
+     *
+     * @return whether this call has made it
+     */
+    public boolean makeIfMissing(Training training) throws IOException, InterruptedException {
+        ArchiveOrigin wanted = ArchiveOrigin.of(training);
+        Predicate<ArchiveOrigin> isOfProgram = present -> present.program().equals(wanted.program());
+        if (isThere(isOfProgram)) {
+            if (isThere(present -> !present.layout().equals(wanted.layout()))) {
+                LOG.info(
+                        "the archive of classes is for another collector or heap size; 'dsfm prepare' with this node's JVM options replaces it: archive={}",
+                        file);
+            }
+            return false;
+        }
+        try (FileChannel lock = openLock()) {
+            if (lock.tryLock() == null || isThere(isOfProgram)) {
+                return false;
+            }
+            replace(training, wanted);
+            return true;
+        }
     }
 
     /**
-     * Makes it, unless one that fits was trained at least as long, or another process makes it at this moment.
+     * Makes it, unless one is there that serves as well. Waits for another process that makes it at this moment.
      *
-     * @param training the command of {@code dsfm} that warms up and ends
-     * @param load how long that command sends requests
+     * @param progress is told of each step that takes long
      * @return whether this call has made it
      */
-    public boolean make(List<String> training, Duration load) throws IOException, InterruptedException {
-        String wanted = madeOf();
-        if (isMadeOf(wanted, load)) {
+    public boolean make(Training training, Consumer<String> progress) throws IOException, InterruptedException {
+        ArchiveOrigin wanted = ArchiveOrigin.of(training);
+        if (isThere(present -> present.covers(wanted))) {
             return false;
         }
-        Files.createDirectories(file.toAbsolutePath().getParent());
-        try (FileChannel channel =
-                        FileChannel.open(beside(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                FileLock lock = channel.tryLock()) {
-            if (lock == null || isMadeOf(wanted, load)) {
+        try (FileChannel lock = openLock()) {
+            if (lock.tryLock() == null) {
+                progress.accept("waiting for another process that makes " + file);
+                lock.lock();
+            }
+            if (isThere(present -> present.covers(wanted))) {
                 return false;
             }
-            Path fresh = beside(".new");
-            Files.deleteIfExists(fresh);
-            try {
-                train(fresh, training, PATIENCE.plus(load));
-                force(fresh);
-                Files.deleteIfExists(origin);
-                Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-                Files.writeString(origin, wanted + LOAD_KEY + load.toMillis() + "\n");
-            } finally {
-                Files.deleteIfExists(fresh);
-            }
+            progress.accept(
+                    training.load().isZero()
+                            ? "warming up for some seconds"
+                            : "training with requests for " + DurationText.format(training.load()));
+            replace(training, wanted);
             return true;
+        }
+    }
+
+    /** Closing the channel releases its lock. */
+    private FileChannel openLock() throws IOException {
+        Files.createDirectories(file.toAbsolutePath().getParent());
+        return FileChannel.open(beside(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    }
+
+    private void replace(Training training, ArchiveOrigin wanted) throws IOException, InterruptedException {
+        Path fresh = beside(".new");
+        Files.deleteIfExists(fresh);
+        try {
+            train(fresh, training.command(), PATIENCE.plus(training.load().multipliedBy(WarmUp.TRAINING_TRIES)));
+            force(fresh);
+            Files.deleteIfExists(origin);
+            Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+            Files.writeString(origin, wanted.text());
+        } finally {
+            Files.deleteIfExists(fresh);
         }
     }
 
@@ -97,33 +136,15 @@ public final class ClassArchive {
         return file.resolveSibling(file.getFileName() + ending);
     }
 
-    private boolean isMadeOf(String wanted, Duration load) {
+    private boolean isThere(Predicate<ArchiveOrigin> isGood) {
         try {
-            String noted = Files.readString(origin);
-            String start = wanted + LOAD_KEY;
             return Files.isRegularFile(file)
-                    && noted.startsWith(start)
-                    && Long.parseLong(noted.substring(start.length()).strip()) >= load.toMillis();
-        } catch (IOException | NumberFormatException e) {
+                    && ArchiveOrigin.parse(Files.readString(origin))
+                            .filter(isGood)
+                            .isPresent();
+        } catch (IOException e) {
             return false; // not there, or not to be read: it is made anew, or that fails and says why
         }
-    }
-
-    /** This Java, and each jar with its size and time, by which the JVM recognizes them too. */
-    private static String madeOf() throws IOException {
-        StringBuilder all = new StringBuilder(System.getProperty("java.vm.version"))
-                .append('\n')
-                .append(System.getProperty("java.home"))
-                .append('\n');
-        for (String jar : JvmFlags.jars().toList()) {
-            Path path = Path.of(jar);
-            if (Files.exists(path)) {
-                BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
-                all.append(path).append(' ').append(file.size()).append(' ').append(file.lastModifiedTime());
-                all.append('\n');
-            }
-        }
-        return all.toString();
     }
 
     private static void train(Path fresh, List<String> training, Duration patience)
@@ -151,11 +172,16 @@ public final class ClassArchive {
         }
     }
 
+    /** Why the warm-up failed, after which the JVM says much else; otherwise the last lines. */
     private static String end(Path said) throws IOException {
         List<String> lines = new String(Files.readAllBytes(said), StandardCharsets.UTF_8)
                 .lines()
                 .toList();
-        return String.join(" / ", lines.subList(Math.max(0, lines.size() - LINES_TOLD), lines.size()));
+        return lines.stream()
+                .filter(line -> line.contains(WarmUp.FAILED))
+                .findFirst()
+                .orElseGet(() ->
+                        String.join(" / ", lines.subList(Math.max(0, lines.size() - LINES_TOLD), lines.size())));
     }
 
     /** A JVM does not look whether the pages of an archive are whole: after a loss of power they must be. */

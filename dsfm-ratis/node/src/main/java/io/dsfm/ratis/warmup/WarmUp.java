@@ -48,6 +48,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class WarmUp {
 
+    /** How the line in the log begins that says why. */
+    static final String FAILED = "the warm-up failed";
+
+    /** A scratch group can fail by chance, as when another program takes one of its ports. */
+    static final int TRAINING_TRIES = 2;
+
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String GROUP = "warm-up";
     private static final int NODES = 3;
@@ -110,16 +116,28 @@ public final class WarmUp {
      * The same with requests for some time, so that the JVM can write down which methods a busy group spends its time in.
      *
      * @param load how long the requests go on
+     * @return how often the leadership passed to another node; 0 if any part failed
      */
     public static int train(Path directory, Duration limit, Duration load, @Nullable NodeTls tls)
             throws InterruptedException {
         Duration half = load.dividedBy(2);
-        int rounds = new WarmUp(directory, limit, half, NodeConfig.Release.COVERED, tls).run();
+        int rounds = train(directory, limit, half, NodeConfig.Release.COVERED, tls);
         if (load.isZero() || rounds == 0) {
             return rounds;
         }
         // Code that is compiled from the profile of one level alone is thrown away at the other.
-        return rounds + new WarmUp(directory, limit, half, NodeConfig.Release.COMMITTED, tls).run();
+        int more = train(directory, limit, half, NodeConfig.Release.COMMITTED, tls);
+        return more == 0 ? 0 : rounds + more;
+    }
+
+    private static int train(
+            Path directory, Duration limit, Duration load, NodeConfig.Release release, @Nullable NodeTls tls)
+            throws InterruptedException {
+        int rounds = 0;
+        for (int i = 0; i < TRAINING_TRIES && rounds == 0; i++) {
+            rounds = new WarmUp(directory, limit, load, release, tls).run();
+        }
+        return rounds;
     }
 
     private int run() throws InterruptedException {
@@ -135,7 +153,7 @@ public final class WarmUp {
                 | ExecutionException
                 | TimeoutException
                 | RuntimeException e) {
-            LOG.warn("the warm-up failed, the node starts without it: {}", e.toString());
+            LOG.warn(FAILED + ", the node starts without it: {}", e.toString());
         } finally {
             end();
             try {

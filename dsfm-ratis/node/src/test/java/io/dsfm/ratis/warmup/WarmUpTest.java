@@ -47,7 +47,8 @@ final class WarmUpTest {
         long startNanos = System.nanoTime();
 
         assertThat(WarmUp.train(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ofSeconds(2), null))
-                .isGreaterThanOrEqualTo(4);
+                .as("four rounds at each of two release levels")
+                .isEqualTo(8);
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThan(Duration.ofSeconds(2));
     }
 

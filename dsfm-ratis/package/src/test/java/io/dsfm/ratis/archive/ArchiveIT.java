@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -52,15 +53,21 @@ final class ArchiveIT {
         Path cache = elsewhere.resolve("cache");
         String dsfm = home + "/bin/dsfm";
         Map<String, String> cached = Map.of("DSFM_CACHE", cache.toString());
-        CompletableFuture<Run> other =
-                CompletableFuture.supplyAsync(() -> run(cached, dsfm, "prepare", "--training=1s"));
-        Run one = run(cached, dsfm, "prepare", "--training=1s");
+        Supplier<Run> prepare = () -> {
+            Run run = run(cached, dsfm, "prepare", "--training=1s");
+            assertThat(cache).as(run.output()).isDirectoryContaining("glob:**.classes");
+            return run;
+        };
+        CompletableFuture<Run> other = CompletableFuture.supplyAsync(prepare);
+        Run one = prepare.get();
 
         assertThat(List.of(one, other.get())).allMatch(Run::isGood);
         assertThat(one.output() + other.get().output())
                 .containsOnlyOnce("made ")
                 .contains("there already");
-        assertThat(run(cached, dsfm, "prepare", "--training=500ms").output()).contains("there already");
+        assertThat(run(cached, dsfm, "prepare", "--training=500ms").output())
+                .contains("there already")
+                .doesNotContain("...");
         assertThat(run(cached, dsfm, "prepare", "--training=2s").output())
                 .as("a longer training replaces it, if it has profiles")
                 .containsPattern(Runtime.version().feature() >= 25 ? "(?m)^made " : "there already");
@@ -80,6 +87,20 @@ final class ArchiveIT {
         Run nowhere = run(Map.of("DSFM_CACHE", jar + "/below"), dsfm, "prepare");
         assertThat(nowhere.exitCode()).isEqualTo(1);
         assertThat(nowhere.output()).contains("no archive of classes was made: file=" + jar);
+    }
+
+    @Test
+    void aTrainingThatFailsLeavesNoArchive() {
+        Path cache = elsewhere.resolve("failed");
+        // too little for the write buffer of a log
+        Map<String, String> starved =
+                Map.of("DSFM_CACHE", cache.toString(), "DSFM_JAVA_OPTS", "-XX:MaxDirectMemorySize=8m");
+
+        Run failed = run(starved, home + "/bin/dsfm", "prepare", "--training=1s");
+
+        assertThat(failed.exitCode()).as(failed.output()).isEqualTo(1);
+        assertThat(failed.output()).contains("no archive of classes was made", "the warm-up failed");
+        assertThat(cache).isDirectoryNotContaining("glob:**.classes");
     }
 
     /** Where a class of the client comes from that each command uses. */
