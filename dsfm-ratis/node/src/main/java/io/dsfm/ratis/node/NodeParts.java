@@ -500,7 +500,7 @@ final class NodeParts implements GroupStateMachine.LeadershipListener, MemberEve
     }
 
     private void purge(long index) {
-        log().division().getRaftLog().purge(transfers.needlessThrough(index));
+        log().purge(transfers.needlessThrough(index));
     }
 
     /**

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * @param firstIndex of its first entry
  * @param endIndex of its last entry; {@link SegmentFile#OPEN_END} if a node may still append to it
  */
-record SegmentName(Path path, long firstIndex, long endIndex) {
+public record SegmentName(Path path, long firstIndex, long endIndex) {
 
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
 
@@ -34,7 +34,7 @@ record SegmentName(Path path, long firstIndex, long endIndex) {
     }
 
     /** The segments in a directory, in the order of their first entries. */
-    static List<SegmentName> in(Path directory) throws IOException {
+    public static List<SegmentName> in(Path directory) throws IOException {
         List<SegmentName> all = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
             for (Path file : files) {

@@ -102,6 +102,13 @@ public final class RatisLog implements LogWriter {
         });
     }
 
+    /** Begins to delete the segments that hold only entries up to this index, inclusive. */
+    public void purge(long index) {
+        Path directory =
+                division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
+        LogPurge.begin(directory, index, division.getRaftLog()::purge);
+    }
+
     private RaftClientRequest request(RaftClientRequest.Type type, byte[] content) {
         return RaftClientRequest.newBuilder()
                 .setClientId(clientId)

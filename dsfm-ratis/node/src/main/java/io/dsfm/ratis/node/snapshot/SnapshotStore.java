@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.disk.HeldFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -211,7 +212,9 @@ public final class SnapshotStore implements StateMachineStorage {
     public long prune(int kept) throws IOException {
         List<Stored> all = list();
         for (Stored old : all.subList(Math.min(kept, all.size()), all.size())) {
-            Files.deleteIfExists(old.file());
+            try (HeldFiles held = HeldFiles.of(List.of(old.file()))) { // the instance that calls has inputs to execute
+                Files.deleteIfExists(old.file());
+            }
             Files.deleteIfExists(md5File(old.file()));
         }
         return all.size() < kept ? -1 : all.get(kept - 1).index();

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /**
  * The records on disk: files without gaps between them, the oldest dropped as new ones come.
  *
- * <p>Threading: one thread; files that are complete are forced to the disk by another, the {@link Sealer}'s.
+ * <p>Threading: one thread; files are forced to the disk by another, the {@link Sealer}'s.
  *
  * <p>Failure: whatever cannot be read or written is an {@link IOException} that names the file; what is on disk is then to be
  * given up.
@@ -149,7 +149,7 @@ final class DiskLog {
             flush();
         }
         if (buffer.remaining() < record.length) {
-            newest.write(ByteBuffer.wrap(record));
+            newest.write(ByteBuffer.wrap(record), sealer);
         } else {
             buffer.put(record);
         }
@@ -177,7 +177,7 @@ final class DiskLog {
     /** Hands what was appended to the operating system: it then survives the end of the process. */
     void flush() throws IOException {
         if (buffer.position() > 0) {
-            segments.getLast().write(buffer.flip());
+            segments.getLast().write(buffer.flip(), sealer);
             buffer.clear();
         }
     }

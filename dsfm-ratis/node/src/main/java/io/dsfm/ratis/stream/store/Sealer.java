@@ -9,9 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forces files that are complete to the disk and closes them, on a thread other than the one that writes: results that
- * come meanwhile do not wait for it. A file that was not forced before the power failed is found damaged when it is
- * read.
+ * Forces files to the disk as they grow, and closes those that are complete, on a thread other than the one that writes: results
+ * that come meanwhile do not wait for it. A file that was not forced before the power failed is found damaged when it is read.
  *
  * <p>Threading: one thread calls; {@code forcing} does the work.
  *
@@ -19,10 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sealer {
 
+    /** The log's forced writes wait for the disk to take this much. A whole file at once would hold up commits. */
+    static final int STEP_BYTES = 256 << 10;
+
     private static final long CLOSE_MILLIS = 10_000;
 
     private final ExecutorService forcing;
     private volatile @Nullable IOException failure;
+    private volatile boolean isStepPending;
+    private long unforcedBytes;
 
     Sealer(ExecutorService forcing) {
         this.forcing = forcing;
@@ -38,6 +42,28 @@ final class Sealer {
                 });
         forcing.allowCoreThreadTimeOut(true);
         return new Sealer(forcing);
+    }
+
+    /** So many bytes were added to a file; has it forced once they make a step, unless the step before is still pending. */
+    void onWritten(FileChannel file, int bytes) {
+        unforcedBytes += bytes;
+        if (unforcedBytes >= STEP_BYTES && !isStepPending) {
+            unforcedBytes = 0;
+            isStepPending = true;
+            forcing.execute(() -> step(file));
+        }
+    }
+
+    private void step(FileChannel file) {
+        try {
+            file.force(false);
+        } catch (IOException e) {
+            if (file.isOpen()) { // otherwise it was given up meanwhile
+                failure = e;
+            }
+        } finally {
+            isStepPending = false;
+        }
     }
 
     /** Has the file forced to the disk and closed, without waiting for that. */

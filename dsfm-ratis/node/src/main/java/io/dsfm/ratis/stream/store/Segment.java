@@ -117,14 +117,16 @@ final class Segment {
     }
 
     /** Writes records that come behind the last one. */
-    void write(ByteBuffer records) throws IOException {
+    void write(ByteBuffer records, Sealer sealer) throws IOException {
         FileChannel open = channel;
         if (open == null) {
             throw new IllegalStateException("a file is not written to any more: file=" + file);
         }
+        int bytes = records.remaining();
         while (records.hasRemaining()) {
             open.write(records);
         }
+        sealer.onWritten(open, bytes);
     }
 
     /** A record is about to be written. */

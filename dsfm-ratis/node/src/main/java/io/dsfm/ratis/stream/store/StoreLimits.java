@@ -13,10 +13,15 @@ public record StoreLimits(int memoryResults, long memoryBytes, long diskResults,
     private static final long SEGMENT_BYTES_MIN = 64 << 10;
     private static final long SEGMENT_BYTES_MAX = 64 << 20;
     private static final int SEGMENTS = 16;
+    /** Deleting a larger file keeps the disk from the log for too long. */
+    private static final long SEGMENT_BYTES_USUAL = 8 << 20;
+    /** Files grow beyond the usual size rather than beyond this number: readers and backups keep them open. */
+    private static final int SEGMENTS_MANY = 128;
 
     /** How long a file grows until the next one is begun. */
     long segmentBytes() {
-        return Math.max(SEGMENT_BYTES_MIN, Math.min(SEGMENT_BYTES_MAX, diskBytes / SEGMENTS));
+        long bytes = Math.max(Math.min(SEGMENT_BYTES_USUAL, diskBytes / SEGMENTS), diskBytes / SEGMENTS_MANY);
+        return Math.max(SEGMENT_BYTES_MIN, Math.min(SEGMENT_BYTES_MAX, bytes));
     }
 
     /** How many results a file holds until the next one is begun. */

@@ -23,6 +23,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is kept of the stream: in memory, on disk, after restarts of all kinds. */
 @Tag("slow")
@@ -87,6 +89,37 @@ final class ResultStoreTest {
         isOver.countDown();
         log.close();
         assertThat(forcing.getCompletedTaskCount()).isEqualTo(5);
+    }
+
+    @Test
+    void aGrowingFileIsForcedInStepsThatDoNotPileUp() throws Exception {
+        ThreadPoolExecutor forcing = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+        CountDownLatch isOver = new CountDownLatch(1);
+        forcing.execute(() -> await(isOver));
+        DiskLog log = DiskLog.open(directory, new StoreLimits(16, 1 << 20, 160, 1 << 30), new Sealer(forcing));
+        log.append(Records.record(1, Sealer.STEP_BYTES / 2, HISTORY));
+        log.flush();
+        assertThat(forcing.getQueue()).isEmpty();
+
+        log.append(Records.record(2, Sealer.STEP_BYTES, HISTORY));
+        log.append(Records.record(3, Sealer.STEP_BYTES, HISTORY));
+        assertThat(forcing.getQueue()).hasSize(1);
+
+        log.clear(); // closes the file under the step, which is no failure
+        isOver.countDown();
+        forcing.submit(() -> {}).get();
+        log.append(Records.record(4, Sealer.STEP_BYTES, HISTORY));
+        log.close();
+        assertThat(forcing.getCompletedTaskCount())
+                .as("two of this test, two steps, one seal")
+                .isEqualTo(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"16, 1", "128, 8", "1024, 8", "2048, 16", "1000000, 64"})
+    void filesAreSmallUnlessThereWouldBeTooMany(long diskMebibytes, long fileMebibytes) {
+        assertThat(new StoreLimits(16, 1 << 20, 160, diskMebibytes << 20).segmentBytes())
+                .isEqualTo(fileMebibytes << 20);
     }
 
     private static void await(CountDownLatch latch) {
