@@ -1,6 +1,7 @@
 package io.dsfm.ratis.bench;
 
 import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.ClientThreads;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
@@ -41,6 +42,7 @@ final class GroupContestant implements Contestant {
 
     private final LocalCluster cluster;
     private final List<GroupClient> clients;
+    private final ClientThreads threads = ClientThreads.of(Runtime.getRuntime().availableProcessors());
     private final boolean isProvisional;
     private final Durability durability;
     private volatile boolean isRevoked;
@@ -79,7 +81,7 @@ final class GroupContestant implements Contestant {
             cluster.awaitPrimary(options.startTimeout());
             started.requireDurability(options.startTimeout());
             for (int i = 0; i < subject.clients(); i++) {
-                started.clients.add(GroupClient.connect(new ClientOptions(
+                started.clients.add(started.threads.connect(new ClientOptions(
                                 cluster.clientAddresses(),
                                 GROUP,
                                 Contestant.clientId(i),
@@ -250,7 +252,7 @@ final class GroupContestant implements Contestant {
 
     @Override
     public void close() {
-        clients.forEach(GroupClient::close);
+        threads.close();
         cluster.close();
     }
 }
