@@ -1,7 +1,6 @@
 package io.dsfm.ratis.bench;
 
 import io.dsfm.ratis.client.ClientOptions;
-import io.dsfm.ratis.client.ClientThreads;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
@@ -42,7 +41,6 @@ final class GroupContestant implements Contestant {
 
     private final LocalCluster cluster;
     private final List<GroupClient> clients;
-    private final ClientThreads threads = ClientThreads.of(Runtime.getRuntime().availableProcessors());
     private final boolean isProvisional;
     private final Durability durability;
     private volatile boolean isRevoked;
@@ -81,7 +79,7 @@ final class GroupContestant implements Contestant {
             cluster.awaitPrimary(options.startTimeout());
             started.requireDurability(options.startTimeout());
             for (int i = 0; i < subject.clients(); i++) {
-                started.clients.add(started.threads.connect(new ClientOptions(
+                started.clients.add(GroupClient.connect(new ClientOptions(
                                 cluster.clientAddresses(),
                                 GROUP,
                                 Contestant.clientId(i),
@@ -252,7 +250,7 @@ final class GroupContestant implements Contestant {
 
     @Override
     public void close() {
-        threads.close();
+        clients.forEach(GroupClient::close);
         cluster.close();
     }
 }

@@ -48,8 +48,8 @@ final class BenchOptionsTest {
     void refusesASubjectThatIsOutOfRangeByName() {
         assertRefused(() -> subject(63, 1, 3), "payload=63, accepted: 64 to 16384 bytes");
         assertRefused(() -> subject(16_385, 1, 3), "payload=16385");
-        assertRefused(() -> subject(64, 0, 3), "clients=0, accepted: 1 to 1000");
-        assertRefused(() -> subject(64, 1_001, 3), "clients=1001, accepted: 1 to 1000");
+        assertRefused(() -> subject(64, 0, 3), "clients=0, accepted: 1 to 64");
+        assertRefused(() -> subject(64, 65, 3), "clients=65, accepted: 1 to 64");
         assertRefused(() -> subject(64, 1, 10), "nodes=10, accepted: 1 to 9");
         assertThat(subject(Subject.OWN_SIZES, 64, 5).nodes()).isEqualTo(5);
     }
