@@ -283,7 +283,9 @@ public class Arbiter {
      */
     private void forget() {
         double bytesEach = (outputBytes + 1) * offered.length;
-        long through = comparedPosition() - (long) Math.min(COMPARED_KEPT, COMPARED_BYTES_MAX / bytesEach);
+        // A node's only instance is compared with no other when it is rebuilt.
+        long kept = offered.length == 1 ? 0 : (long) Math.min(COMPARED_KEPT, COMPARED_BYTES_MAX / bytesEach);
+        long through = comparedPosition() - kept;
         while (disputes == 0 && forgotten < through) {
             ring.drop(++forgotten);
         }

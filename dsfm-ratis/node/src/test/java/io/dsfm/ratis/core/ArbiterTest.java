@@ -499,6 +499,23 @@ final class ArbiterTest implements ArbiterEffects {
     }
 
     @Test
+    void anOnlyInstanceThatIsRebuiltGivesNoResultTwice() {
+        Arbiter alone = arbiter(1, ReleasePolicy.EARLIEST, DisputePolicy.HALT);
+        for (int position = 1; position <= 3; position++) {
+            alone.offer(0, executed(position), 0);
+        }
+        alone.onUntrusted(0, QuarantineReason.LOST);
+        assertThat(alone.tryReadmit(0, 1, 0)).isTrue();
+
+        for (int position = 2; position <= 4; position++) {
+            alone.offer(0, executed(position), 0);
+        }
+
+        assertThat(positions()).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(divergences).isEmpty();
+    }
+
+    @Test
     void policiesAreReadFromTheirNames() {
         assertThat(ReleasePolicy.parse("earliest")).isEqualTo(ReleasePolicy.EARLIEST);
         assertThat(ReleasePolicy.parse("sticky:100")).isEqualTo(new ReleasePolicy.Sticky(100));
