@@ -214,7 +214,14 @@ final class NodeParts implements GroupStateMachine.LeadershipListener, MemberEve
                 isCommitted);
         listener.listen(execution);
         DataVersion stored = new DataVersion(store, directory, releases.version());
-        this.snapshots = new Snapshots(config.snapshots(), store, execution, stored, this::purge, snapshotTroubles);
+        this.snapshots = new Snapshots(
+                config.snapshots(),
+                store,
+                execution,
+                stored,
+                this::purge,
+                snapshotTroubles,
+                Snapshots::sealInBackground);
         int place = config.members().indexOf(config.self());
         this.versions = new VersionChange(execution, store, snapshots, stored, Math.max(0, place), () -> candidates);
         this.transfers = new SnapshotTransfers(store, snapshotTroubles);

@@ -46,8 +46,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -298,6 +301,71 @@ final class ExecutionTest {
     }
 
     @Test
+    void resultsLeaveWhileASnapshotWaitsForTheDiskAndItHasNoNameUntilThen() throws Exception {
+        BlockingQueue<Runnable> seals = new LinkedBlockingQueue<>();
+        Snapshots snapshots = snapshots(seals::add);
+        openSession();
+        awaitExecuted(1);
+        CompletableFuture<Snapshots.Taken> taking = snapshots.take();
+        eventually("it is written", () -> !seals.isEmpty());
+
+        submit(1, 2, 1);
+        execution.onCommitted(new EntryId(1, 2));
+        eventually("a result leaves", () -> releasedSequence() == 1);
+        snapshots.publishIfCommitted();
+        drainedTasks();
+        assertThat(store.getSnapshotDir()).isEmptyDirectory();
+
+        seals.remove().run();
+        awaitPublished(snapshots, taking);
+        assertThat(taking.join().stored().index()).isEqualTo(1);
+        SnapshotFile.verify(taking.join().stored().file());
+    }
+
+    @Test
+    void aSnapshotIsTakenAgainIfItsEntriesAreTruncatedWhileItWaitsForTheDisk() throws Exception {
+        BlockingQueue<Runnable> seals = new LinkedBlockingQueue<>();
+        Snapshots snapshots = snapshots(seals::add);
+        openSession();
+        submit(1, 2, 1);
+        awaitExecuted(2);
+        CompletableFuture<Snapshots.Taken> taking = snapshots.take();
+        eventually("it is written", () -> !seals.isEmpty());
+
+        log.entries.tailMap(2L, true).clear();
+        submit(2, 2, 1);
+        execution.onCommitted(new EntryId(2, 2));
+        eventually("the other entry is executed", () -> instance.progress().term() == 2);
+        seals.remove().run();
+
+        eventually("it is written again", () -> !seals.isEmpty());
+        seals.remove().run();
+        awaitPublished(snapshots, taking);
+        assertThat(taking.join().stored().term()).isEqualTo(2);
+    }
+
+    @Test
+    void aSnapshotThatCannotBeForcedFailsAndTheNextOneIsTaken() throws Exception {
+        BlockingQueue<Runnable> seals = new LinkedBlockingQueue<>();
+        Snapshots snapshots = snapshots(seals::add);
+        openSession();
+        awaitExecuted(1);
+        CompletableFuture<Snapshots.Taken> failing = snapshots.take();
+        eventually("it is written", () -> !seals.isEmpty());
+
+        Files.delete(store.getTmpDir().toPath().resolve("snapshot.1_1.aside"));
+        seals.remove().run();
+
+        eventually("it has failed", failing::isDone);
+        assertThatThrownBy(failing::join).hasCauseInstanceOf(IOException.class);
+        CompletableFuture<Snapshots.Taken> next = snapshots.take();
+        eventually("the next is written", () -> !seals.isEmpty());
+        seals.remove().run();
+        awaitPublished(snapshots, next);
+        assertThat(next.join().stored().index()).isEqualTo(1);
+    }
+
+    @Test
     void aSnapshotByOneThatHasYetToReturnFromATruncationIsNotPublished() throws Exception {
         Snapshots snapshots = snapshots();
         openSession();
@@ -496,6 +564,10 @@ final class ExecutionTest {
     }
 
     private Snapshots snapshots() throws IOException {
+        return snapshots(Runnable::run);
+    }
+
+    private Snapshots snapshots(Executor sealing) throws IOException {
         execution.stream().start();
         store.init(RaftStorage.newBuilder()
                 .setDirectory(directory.resolve("raft").toFile())
@@ -509,7 +581,8 @@ final class ExecutionTest {
                 execution,
                 new DataVersion(store, directory, 1),
                 purged -> {},
-                new SnapshotTroubles());
+                new SnapshotTroubles(),
+                sealing);
     }
 
     private void openSession() throws IOException {

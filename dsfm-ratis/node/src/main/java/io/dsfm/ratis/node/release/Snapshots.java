@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Decides when a snapshot is taken, and by which instance: by the one whose delay matters least.
+ * Decides when a snapshot is taken, and by which instance: by the one whose delay matters least. The instance only writes its
+ * state, and later gives the file its name. It executes inputs while another thread waits for the disk.
  *
  * <p>Threading: {@link #onCommitted} by the thread that applies the log; {@link #take} by any.
  */
@@ -34,13 +36,14 @@ public final class Snapshots {
     private final DataVersion version;
     private final LongConsumer purge;
     private final SnapshotTroubles troubles;
+    private final Executor sealing;
     private final SeldomWarning warning = new SeldomWarning();
     /** The snapshot being taken, or the last one. */
     private final AtomicReference<CompletableFuture<Taken>> current =
             new AtomicReference<>(CompletableFuture.completedFuture(null));
 
-    /** A snapshot that is written, but whose last entry is not known to be committed yet; null for none. */
-    private volatile @Nullable Written written;
+    /** A snapshot that is on the disk, but whose last entry is not known to be committed yet; null for none. */
+    private volatile @Nullable OnDisk onDisk;
 
     private long entriesSince;
     private long bytesSince;
@@ -57,6 +60,7 @@ public final class Snapshots {
      * @param version of the node's data
      * @param purge is told up to which index, inclusive, the log is not needed any more
      * @param troubles is told of snapshots that fail
+     * @param sealing forces snapshots to the disk, one at a time
      */
     public Snapshots(
             NodeConfig.Snapshots policy,
@@ -64,17 +68,26 @@ public final class Snapshots {
             Execution execution,
             DataVersion version,
             LongConsumer purge,
-            SnapshotTroubles troubles) {
+            SnapshotTroubles troubles,
+            Executor sealing) {
         this.policy = policy;
         this.store = store;
         this.execution = execution;
         this.version = version;
         this.purge = purge;
         this.troubles = troubles;
+        this.sealing = sealing;
+    }
+
+    /** Seals a snapshot on a thread of its own, for which a node that stops does not wait. */
+    public static void sealInBackground(Runnable seal) {
+        Thread thread = new Thread(seal, "snapshot-seal");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /**
-     * A snapshot that waits for the last entry in it to be committed.
+     * A snapshot as its instance has written it.
      *
      * @param truncations how often the log had been truncated, and that undone, when it was written
      */
@@ -85,6 +98,9 @@ public final class Snapshots {
             long position,
             long truncations,
             CompletableFuture<Taken> taking) {}
+
+    /** A snapshot that waits for the last entry in it to be committed. */
+    private record OnDisk(Written written, SnapshotStore.Sealed sealed) {}
 
     /** A snapshot cannot be taken now, which is no trouble to report. */
     private static final class NothingToTakeException extends IllegalStateException {
@@ -106,7 +122,7 @@ public final class Snapshots {
     public void onCommitted(int sizeBytes) {
         entriesSince++;
         bytesSince += sizeBytes;
-        if (written != null) {
+        if (onDisk != null) {
             publishIfCommitted();
         }
         if ((entriesSince >= policy.everyEntries() || bytesSince >= everyBytes(policy.everyBytes(), lastSizeBytes))
@@ -136,11 +152,10 @@ public final class Snapshots {
         CompletableFuture<Taken> taking = current.updateAndGet(last -> last.isDone() ? next : last);
         if (taking == next) {
             next.whenComplete((taken, failure) -> {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                if (cause == null) {
+                if (failure == null) {
                     troubles.onWell(OWN);
-                } else if (!(cause instanceof NothingToTakeException)) {
-                    troubles.onFailed(OWN, cause.toString());
+                } else if (!(failure instanceof NothingToTakeException)) {
+                    troubles.onFailed(OWN, failure.toString());
                 }
             });
             write(next);
@@ -163,14 +178,28 @@ public final class Snapshots {
                     SnapshotStore.Aside aside = store.writeAside(replica);
                     return new Written(instance, aside, replica.sequence(), replica.position(), truncations, taking);
                 })
+                .thenApplyAsync(this::seal, sealing)
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        taking.completeExceptionally(failure);
+                        taking.completeExceptionally(causeOf(failure));
                     } else {
-                        written = done;
+                        onDisk = done;
                         publishIfCommitted();
                     }
                 });
+    }
+
+    private OnDisk seal(Written written) {
+        try {
+            return new OnDisk(written, store.seal(written.aside()));
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private static Throwable causeOf(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     /**
@@ -179,10 +208,12 @@ public final class Snapshots {
      * all trusted instances agree up to there with the one that wrote it.
      */
     public synchronized void publishIfCommitted() {
-        Written waiting = written;
-        if (waiting == null
-                || execution.feed().committed().index()
-                        < waiting.aside().stored().index()) {
+        OnDisk ready = onDisk;
+        if (ready == null) {
+            return;
+        }
+        Written waiting = ready.written();
+        if (execution.feed().committed().index() < waiting.aside().stored().index()) {
             return;
         }
         // Part of it may have been truncated from the log, or it is the state of one that was found wrong since.
@@ -194,13 +225,13 @@ public final class Snapshots {
         if (!isUnsound && !isStreamKept(waiting)) {
             return; // housekeeping tries again soon
         }
-        written = null;
+        onDisk = null;
         if (isUnsound) {
             store.discard(waiting.aside());
             write(waiting.taking());
             return;
         }
-        waiting.instance().execute(replica -> publish(waiting)).whenComplete((taken, failure) -> {
+        waiting.instance().execute(replica -> publish(ready)).whenComplete((taken, failure) -> {
             if (failure != null) {
                 waiting.taking().completeExceptionally(failure);
             } else {
@@ -219,10 +250,10 @@ public final class Snapshots {
         return execution.stream().isKept(waiting.sequence()) || nowNanos - awaitingSinceNanos > STREAM_NANOS;
     }
 
-    private Taken publish(Written waiting) throws IOException {
-        SnapshotStore.Stored stored = store.publish(waiting.aside());
+    private Taken publish(OnDisk ready) throws IOException {
+        SnapshotStore.Stored stored = store.publish(ready.sealed());
         version.note();
-        return new Taken(stored, waiting.sequence(), Files.size(stored.file()));
+        return new Taken(stored, ready.written().sequence(), Files.size(stored.file()));
     }
 
     private void onTaken(Taken taken) {

@@ -63,6 +63,19 @@ public final class SnapshotFile {
 
     /** Writes a new file and forces it to the disk. */
     public static void write(Path file, Identity identity, Writer content) throws IOException {
+        writeUnforced(file, identity, content);
+        force(file);
+    }
+
+    /** Forces a file that was written to the disk. */
+    static void force(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.force(true);
+        }
+    }
+
+    /** Writes a new file, which a loss of power may take until it is {@link #force}d. */
+    static void writeUnforced(Path file, Identity identity, Writer content) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             CRC32C crc = new CRC32C();
             OutputStream buffered = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
@@ -79,7 +92,6 @@ public final class SnapshotFile {
             trailer.writeLong(channel.position());
             trailer.writeLong(crc.getValue());
             trailer.flush();
-            channel.force(true);
         }
     }
 

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * The node's snapshots on the disk. One is written aside, forced to the disk, given its checksum and then its name; so
  * whatever has the name of a snapshot was complete once. Each is verified before it is used.
  *
- * <p>Threading: {@link #writeAside} and {@link #publish} by one thread at a time; {@link #getLatestSnapshot} by any.
+ * <p>Threading: {@link #writeAside}, {@link #seal} and {@link #publish} by one thread at a time; {@link #getLatestSnapshot} by any.
  *
  * <p>Invariants: {@code latest} is verified or written by this process, and no snapshot newer than it is used.
  */
@@ -64,6 +64,9 @@ public final class SnapshotStore implements StateMachineStorage {
 
     /** A complete snapshot under a temporary name, where nobody looks for snapshots. */
     public record Aside(Path file, Stored stored) {}
+
+    /** One that is on the disk, with the checksum by which Ratis sends it to other nodes. */
+    public record Sealed(Aside aside, MD5Hash md5) {}
 
     public SnapshotStore(SnapshotFile.Identity identity) {
         this.identity = identity;
@@ -136,10 +139,7 @@ public final class SnapshotStore implements StateMachineStorage {
         return null;
     }
 
-    /**
-     * Writes the replica's state aside, complete and forced to the disk, but without a name. Called on the thread of the
-     * replica's instance.
-     */
+    /** Writes the replica's state aside, without waiting for the disk. Called on the thread of the replica's instance. */
     public Aside writeAside(Replica replica) throws IOException {
         Stored stored = new Stored(
                 directory().resolve("snapshot." + replica.lastTerm() + "_" + replica.lastIndex()),
@@ -149,7 +149,7 @@ public final class SnapshotStore implements StateMachineStorage {
         Files.deleteIfExists(aside);
         boolean isWritten = false;
         try {
-            SnapshotFile.write(aside, identityOf(replica), replica::writeSnapshot);
+            SnapshotFile.writeUnforced(aside, identityOf(replica), replica::writeSnapshot);
             isWritten = true;
             return new Aside(aside, stored);
         } finally {
@@ -163,10 +163,23 @@ public final class SnapshotStore implements StateMachineStorage {
         return replica.version() == Versions.ANY ? identity : identity.with(replica.version());
     }
 
-    /** Gives the name of a snapshot to what was written aside, as the newest one. */
-    public Stored publish(Aside written) throws IOException {
+    /** Forces what was written aside, and reads it for its checksum: seconds for a large state. Deletes it if that fails. */
+    public Sealed seal(Aside written) throws IOException {
+        try {
+            SnapshotFile.force(written.file());
+            return new Sealed(
+                    written, MD5FileUtil.computeMd5ForFile(written.file().toFile()));
+        } catch (IOException e) {
+            discard(written);
+            throw e;
+        }
+    }
+
+    /** Gives it the name of a snapshot, as the newest one. */
+    public Stored publish(Sealed sealed) throws IOException {
+        Aside written = sealed.aside();
         Stored stored = written.stored();
-        MD5Hash md5 = MD5FileUtil.computeMd5ForFile(written.file().toFile());
+        MD5Hash md5 = sealed.md5();
         try {
             MD5FileUtil.saveMD5File(stored.file().toFile(), md5);
             Files.move(written.file(), stored.file(), StandardCopyOption.ATOMIC_MOVE);
