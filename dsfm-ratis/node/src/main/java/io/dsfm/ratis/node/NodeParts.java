@@ -94,6 +94,7 @@ final class NodeParts implements GroupStateMachine.LeadershipListener, MemberEve
     final Members members;
     private final Runnable removed;
     private final ReleaseRules rules;
+    private final SendHold hold;
     final Execution execution;
     final SnapshotStore store;
     final Snapshots snapshots;
@@ -140,7 +141,7 @@ final class NodeParts implements GroupStateMachine.LeadershipListener, MemberEve
         ReleaseLevel level = ReleaseRules.level(config);
         boolean isLocal = level == ReleaseLevel.LOCAL;
         boolean isCommitted = level == ReleaseLevel.COMMITTED;
-        SendHold hold = hold(config, isLocal);
+        this.hold = hold(config, isLocal);
         LeaderLease lease = new LeaderLease(config.members().size() - 1);
         this.config = config;
         this.inputs = new InputSignals(level);
@@ -368,7 +369,7 @@ final class NodeParts implements GroupStateMachine.LeadershipListener, MemberEve
                 () -> execution.mostAdvanced().progress(),
                 () -> execution.release().released(),
                 () -> leadership().refusal(),
-                new Appending(execution, rules.level()),
+                new Appending(execution, rules.level(), hold.spares()),
                 new InputPathMetrics(metrics),
                 fatal);
         inputs.attach(path);

@@ -55,6 +55,11 @@ public final class SpareFollowers {
         return pauseNanos;
     }
 
+    /** Whether some follower is spare now. */
+    public boolean isAnySpare() {
+        return !spares.isEmpty();
+    }
+
     /** Whether new entries for a follower are held back for the pause. */
     public boolean isSpare(String follower) {
         return spares.contains(follower);

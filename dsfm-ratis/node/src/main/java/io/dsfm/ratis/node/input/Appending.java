@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.input;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.peer.SpareFollowers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any thread.
  */
-public record Appending(Execution execution, ReleaseLevel level) implements InputPath.Appending {
+public record Appending(Execution execution, ReleaseLevel level, SpareFollowers spares) implements InputPath.Appending {
 
     @Override
     public void onEnded() {
@@ -32,7 +33,16 @@ public record Appending(Execution execution, ReleaseLevel level) implements Inpu
         return switch (level) {
             case LOCAL -> execution.mostAdvanced().progress().index();
             case COVERED -> execution.release().coveredIndex();
-            case COMMITTED -> execution.feed().committed().index();
+            // Results leave before Ratis reports the commit, and the next request may come as soon.
+            case COMMITTED ->
+                Math.max(
+                        execution.feed().committed().index(),
+                        execution.release().released().index());
         };
+    }
+
+    @Override
+    public boolean isCrowded() {
+        return spares.isAnySpare();
     }
 }

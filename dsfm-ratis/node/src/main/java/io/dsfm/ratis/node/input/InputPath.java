@@ -54,6 +54,11 @@ public final class InputPath {
     /** How many entries may be under way when clients are answered before: a disk that stands still for a second delays no result. */
     private static final int UNAWAITED_ENTRIES_MAX = 8_192;
 
+    /** In a crowded group, fewer inputs than this, of fewer bytes, wait for the answers to those before them. */
+    static final int CROWDED_INPUTS_MIN = 16;
+
+    private static final int CROWDED_BYTES_MIN = 32 << 10;
+
     private static final long NO_DEADLINE = Long.MAX_VALUE;
 
     /** The leader's log and its answers, as this path has to know them. */
@@ -72,8 +77,11 @@ public final class InputPath {
         @Nullable
         Progress executedAll();
 
-        /** Up to here, inclusive, clients are answered, where that is before entries are committed. */
+        /** Up to here, inclusive, clients are answered. */
         long answeredIndex();
+
+        /** Whether the nodes share few processors, so that the work for one entry delays the others that are under way. */
+        boolean isCrowded();
     }
 
     private final NodeConfig.Limits limits;
@@ -240,7 +248,7 @@ public final class InputPath {
             }
             return false;
         }
-        if (inFlight.get() >= entriesMax || inFlightBytes.get() >= IN_FLIGHT_BYTES_MAX || !hasRoom()) {
+        if (!hasRoom()) {
             return false;
         }
         Activation asked = activation;
@@ -317,12 +325,27 @@ public final class InputPath {
     }
 
     private boolean hasRoom() {
-        return answersWaitForCommit || awaited.count(log.term(), appending.answeredIndex()) < limits.entriesInFlight();
+        int uncommitted = inFlight.get();
+        int unanswered = awaited.count(log.term(), appending.answeredIndex());
+        return uncommitted < entriesMax
+                && inFlightBytes.get() < IN_FLIGHT_BYTES_MAX
+                && (answersWaitForCommit || unanswered < limits.entriesInFlight())
+                && (uncommitted == 0 || unanswered == 0 || !isGathering());
+    }
+
+    /** Whether too little waits to be worth an entry beside those under way. */
+    private boolean isGathering() {
+        int inputs = waiting.size();
+        return appending.isCrowded()
+                && carried == null
+                && inputs > 0
+                && inputs < Math.min(CROWDED_INPUTS_MIN, limits.entryInputs())
+                && waitingBytes.get() < CROWDED_BYTES_MIN;
     }
 
     /** Whether something may wait for earlier inputs to be answered. */
     public boolean isAwaitingAnswers() {
-        return !answersWaitForCommit && (carried != null || !waiting.isEmpty());
+        return (!answersWaitForCommit || appending.isCrowded()) && (carried != null || !waiting.isEmpty());
     }
 
     /** Adds what the leader itself has to say: settings, timers that are due, a checkpoint. */
@@ -374,7 +397,7 @@ public final class InputPath {
         });
         appending.onEnded();
         long index = appending.lastIndex();
-        if (!answersWaitForCommit && index > before) {
+        if (index > before) {
             awaited.add(new EntryId(log.term(), index));
         }
         return result;

@@ -21,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much goes into the log at once. */
 final class InputPathTest implements LogWriter {
@@ -33,6 +35,7 @@ final class InputPathTest implements LogWriter {
     private long answeredIndex = Long.MAX_VALUE;
     private long term = 1;
     private int ended;
+    private boolean isCrowded;
     private long logTime = 1;
     private long nanos;
     private Released released = new Released(0, 0, 0, Watermark.NONE, 0, 0);
@@ -100,6 +103,67 @@ final class InputPathTest implements LogWriter {
         path.offer(input(++number));
         assertThat(path.doWork()).isFalse();
         assertThat(underWay).as("none is committed").hasSize(entries + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void inACrowdedGroupFewInputsWaitForTheAnswersBeforeThem(boolean answersWaitForCommit) {
+        InputPath path = crowdedWithOneEntryUnderWay(answersWaitForCommit);
+
+        path.offer(input(2, 1));
+        path.offer(input(3, 1));
+        assertThat(path.doWork()).isFalse();
+        assertThat(path.isAwaitingAnswers()).as("an answer is to wake it").isTrue();
+
+        answeredIndex = lastIndex;
+        assertThat(path.doWork()).isTrue();
+        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs()).hasSize(2);
+    }
+
+    /** Answers may stay out, as while instances disagree. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void inACrowdedGroupInputsWaitNoLongerThanForTheCommit(boolean answersWaitForCommit) {
+        InputPath path = crowdedWithOneEntryUnderWay(answersWaitForCommit);
+        path.offer(input(2, 1));
+
+        underWay.remove().complete(new Appended(Fate.COMMITTED, lastIndex));
+
+        assertThat(path.doWork()).isTrue();
+    }
+
+    @Test
+    void inACrowdedGroupManyInputsOrLongOnesDoNotWait() {
+        InputPath path = crowdedWithOneEntryUnderWay(true);
+
+        for (int i = 0; i < InputPath.CROWDED_INPUTS_MIN; i++) {
+            assertThat(path.doWork()).as("with %s inputs", i).isFalse();
+            path.offer(input(2 + i, 1));
+        }
+        assertThat(path.doWork()).as("many").isTrue();
+
+        path.offer(input(100, INPUT_BYTES));
+        assertThat(path.doWork()).as("a long one").isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onMachinesOfTheirOwnASingleInputFollowsAtOnce(boolean answersWaitForCommit) {
+        InputPath path = crowdedWithOneEntryUnderWay(answersWaitForCommit);
+        isCrowded = false;
+
+        path.offer(input(2, 1));
+
+        assertThat(path.doWork()).isTrue();
+    }
+
+    private InputPath crowdedWithOneEntryUnderWay(boolean answersWaitForCommit) {
+        InputPath path = path(answersWaitForCommit);
+        isCrowded = true;
+        answeredIndex = lastIndex;
+        path.offer(input(1, 1));
+        assertThat(path.doWork()).as("a lone input never waits").isTrue();
+        return path;
     }
 
     /** The disk may stand still for a second. */
@@ -253,6 +317,11 @@ final class InputPathTest implements LogWriter {
                     public long answeredIndex() {
                         return answeredIndex;
                     }
+
+                    @Override
+                    public boolean isCrowded() {
+                        return isCrowded;
+                    }
                 },
                 new InputPathMetrics(new MetricRegistry()),
                 (what, cause) -> {
@@ -261,9 +330,13 @@ final class InputPathTest implements LogWriter {
     }
 
     private static PendingInput input(long number) {
+        return input(number, INPUT_BYTES);
+    }
+
+    private static PendingInput input(long number, int bytes) {
         return new PendingInput(
-                new Input.Submit(1, 1, number, 0, false, 0, INPUT_BYTES, ReleaseLevel.LOCAL),
-                ByteString.copyFrom(new byte[INPUT_BYTES]),
+                new Input.Submit(1, 1, number, 0, false, 0, bytes, ReleaseLevel.LOCAL),
+                ByteString.copyFrom(new byte[bytes]),
                 null);
     }
 }
