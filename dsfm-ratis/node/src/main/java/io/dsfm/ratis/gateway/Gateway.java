@@ -136,7 +136,10 @@ public final class Gateway implements AutoCloseable {
         server.close().awaitUninterruptibly(CLOSE_MILLIS);
         List<ChannelFuture> closed = new ArrayList<>();
         context.connections().forEach(connection -> {
-            closed.add(connection.channel().closeFuture());
+            // One that was accepted while its event loop ended has nobody left to close it.
+            if (!connection.channel().eventLoop().isTerminated()) {
+                closed.add(connection.channel().closeFuture());
+            }
             connection.onShutdown();
         });
         long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS);
