@@ -170,6 +170,24 @@ final class LauncherTest {
     }
 
     @Test
+    void nodesAskForHugePagesWhereTheKernelHasThemAndTheUserHasNotChosen() throws Exception {
+        String flag = "<-XX:+UseTransparentHugePages>";
+        tool("cat", "echo 'always [madvise] never'");
+        assertThat(dsfm(Map.of(), "node").out).contains(flag);
+        assertThat(dsfm(Map.of(), "status").out).doesNotContain(flag);
+        for (String own : List.of("-XX:-UseTransparentHugePages", "-XX:+UseLargePages", "-XX:+UseZGC")) {
+            assertThat(dsfm(Map.of("JDK_JAVA_OPTIONS", own), "node").out)
+                    .contains("<node>")
+                    .doesNotContain(flag);
+        }
+
+        for (String without : List.of("echo 'always madvise [never]'", "exit 1")) {
+            tool("cat", without);
+            assertThat(dsfm(Map.of(), "node").out).contains("<node>").doesNotContain(flag);
+        }
+    }
+
+    @Test
     void choosesOptionsByCommandAndVersion() throws Exception {
         String node = dsfm(Map.of("DSFM_JAVA_OPTS", "-Xmx2g  -Dx=y"), "node").out;
         assertThat(node)
