@@ -29,7 +29,7 @@ done
 module=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 target=$module/target/peers
 mkdir -p "$target/classes"
-if [[ ! -w $peers ]]; then
+if [[ ! -w $peers || -z $(find "$peers" -prune -perm -u+w) ]]; then # root may write anywhere
     cp -R --no-preserve=mode "$peers/." "$target/benchmark"
     chmod +x "$target/benchmark/run.sh"
     peers=$target/benchmark
@@ -64,6 +64,9 @@ if ((${version%%[.+]*} == 25)); then
 fi
 if (($(getconf _NPROCESSORS_ONLN) <= 4)); then
     node_flags+=" -XX:InlineSmallCode=500 -XX:FreqInlineSize=100"
+fi
+if grep -qsE '\[(always|madvise)\]' /sys/kernel/mm/transparent_hugepage/enabled; then
+    node_flags+=" -XX:+UseTransparentHugePages"
 fi
 measure_group() {
     BENCH_SERVER_FLAGS="$node_flags ${BENCH_SERVER_FLAGS:-}" \

@@ -25,6 +25,7 @@ public final class Restarts {
 
     private static final int NODES = 3;
     private static final int KILLS = 3;
+    private static final int SETTLE_SECONDS = 10;
     private static final int SPARE_HEAP_MEGABYTES = 512;
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -64,6 +65,7 @@ public final class Restarts {
             time("snapshot of " + (leads ? "the leader" : "a follower"), () -> snapshot(node));
         }
         for (int i = 0; i < KILLS; i++) {
+            settle();
             NodeProcess leader = cluster.awaitPrimary(PATIENCE);
             long startNanos = System.nanoTime();
             leader.kill();
@@ -71,6 +73,15 @@ public final class Restarts {
             System.out.printf(Locale.ROOT, "takeover: %.3f s%n", secondsSince(startNanos));
             leader.awaitExit();
             time("restart until level", () -> restart(leader));
+        }
+    }
+
+    /** A node that has just started still compiles, with the processors that the next one needs for its start. */
+    private void settle() {
+        long startNanos = System.nanoTime();
+        while (secondsSince(startNanos) < SETTLE_SECONDS) {
+            submit(0);
+            LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 

@@ -24,10 +24,15 @@ mkdir -p "$scratch/classes/META-INF/services"
 echo "Ballast\$Provider" >"$scratch/classes/META-INF/services/io.dsfm.statemachine.StateMachineProvider"
 "${bin}javac" -Xlint:all,-processing,-path,-classfile -Werror -d "$scratch/classes" -cp "$class_path" "$here"/*.java
 
+# The nodes inherit these flags, and so compile and collect as under `dsfm node`.
+node_flags=(-XX:TieredStopAtLevel=4 -XX:+UseG1GC -XX:GCTimeRatio=99 -Dio.netty.leakDetection.level=disabled)
+if (($(getconf _NPROCESSORS_ONLN) <= 4)); then
+    node_flags+=(-XX:InlineSmallCode=500 -XX:FreqInlineSize=100)
+fi
+
 for mebibytes; do
     echo "a state of $mebibytes MiB"
-    # The nodes inherit these flags, and so have the optimizing compiler and G1, as under `dsfm node`.
-    "${bin}java" -XX:TieredStopAtLevel=4 -XX:+UseG1GC "-Ddsfm.class-archive=$archive" \
+    "${bin}java" "${node_flags[@]}" "-Ddsfm.class-archive=$archive" \
         -cp "$class_path:$scratch/classes" Restarts "$scratch/group" "$mebibytes"
     rm -r "$scratch/group"
 done
