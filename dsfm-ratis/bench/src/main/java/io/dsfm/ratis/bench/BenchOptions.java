@@ -18,6 +18,18 @@ public record BenchOptions(
     private static final int HEAP_MEGABYTES = 512;
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
+    /** The most clients beside plain Ratis, each of whose clients has threads of its own. */
+    public static final int PLAIN_CLIENTS_MAX = 64;
+
+    /** @throws IllegalArgumentException if the baseline cannot have so many clients */
+    public BenchOptions {
+        Accepted.require(
+                !baseline.isMeasured() || subject.clients() <= PLAIN_CLIENTS_MAX,
+                "clients",
+                subject.clients(),
+                "up to " + PLAIN_CLIENTS_MAX + " beside plain Ratis, more with --group-only");
+    }
+
     /** One without TLS. */
     public BenchOptions(Subject subject, Baseline baseline, Schedule schedule, Durability durability) {
         this(subject, baseline, schedule, durability, false);

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.bench;
 
 import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.ClientThreads;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
@@ -28,6 +29,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -38,9 +40,12 @@ final class GroupContestant implements Contestant {
     private static final long POLL_NANOS = 50_000_000L;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 50;
+    /** So many clients connect at once. Nodes that have just started would not get to a thousand before their deadline. */
+    private static final int CONNECTING_MAX = 50;
 
     private final LocalCluster cluster;
     private final List<GroupClient> clients;
+    private final ClientThreads threads = ClientThreads.of(Runtime.getRuntime().availableProcessors());
     private final boolean isProvisional;
     private final Durability durability;
     private volatile boolean isRevoked;
@@ -79,18 +84,31 @@ final class GroupContestant implements Contestant {
             cluster.awaitPrimary(options.startTimeout());
             started.requireDurability(options.startTimeout());
             for (int i = 0; i < subject.clients(); i++) {
-                started.clients.add(GroupClient.connect(new ClientOptions(
+                started.clients.add(started.threads.connect(new ClientOptions(
                                 cluster.clientAddresses(),
                                 GROUP,
                                 Contestant.clientId(i),
                                 REQUESTS_UNDER_WAY_MAX,
                                 LoadGenerator.PATIENCE)
                         .with(cluster.nodes().get(0).tls())));
+                if ((i + 1) % CONNECTING_MAX == 0) {
+                    started.awaitSessions();
+                }
             }
+            started.awaitSessions();
             return started;
         } catch (RuntimeException e) {
             started.close();
             throw e;
+        }
+    }
+
+    private void awaitSessions() {
+        try {
+            CompletableFuture.allOf(clients.stream().map(GroupClient::ready).toArray(CompletableFuture<?>[]::new))
+                    .join();
+        } catch (CompletionException e) {
+            throw new BenchException("a client got no session: clients=" + clients.size() + ", " + e.getCause(), e);
         }
     }
 
@@ -250,7 +268,7 @@ final class GroupContestant implements Contestant {
 
     @Override
     public void close() {
-        clients.forEach(GroupClient::close);
+        threads.close();
         cluster.close();
     }
 }

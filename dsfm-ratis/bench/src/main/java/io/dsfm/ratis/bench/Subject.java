@@ -34,7 +34,7 @@ public record Subject(
     /** Behind a variant's name: the instance runs in a process of its own. */
     public static final String IN_PROCESS = "@process";
     /** The most clients. */
-    public static final int CLIENTS_MAX = 64;
+    public static final int CLIENTS_MAX = 1_000;
 
     private static final int NODES_MAX = 9;
 

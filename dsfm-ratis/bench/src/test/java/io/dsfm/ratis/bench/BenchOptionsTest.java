@@ -48,8 +48,8 @@ final class BenchOptionsTest {
     void refusesASubjectThatIsOutOfRangeByName() {
         assertRefused(() -> subject(63, 1, 3), "payload=63, accepted: 64 to 16384 bytes");
         assertRefused(() -> subject(16_385, 1, 3), "payload=16385");
-        assertRefused(() -> subject(64, 0, 3), "clients=0, accepted: 1 to 64");
-        assertRefused(() -> subject(64, 65, 3), "clients=65, accepted: 1 to 64");
+        assertRefused(() -> subject(64, 0, 3), "clients=0, accepted: 1 to 1000");
+        assertRefused(() -> subject(64, 1_001, 3), "clients=1001, accepted: 1 to 1000");
         assertRefused(() -> subject(64, 1, 10), "nodes=10, accepted: 1 to 9");
         assertThat(subject(Subject.OWN_SIZES, 64, 5).nodes()).isEqualTo(5);
     }
@@ -115,6 +115,24 @@ final class BenchOptionsTest {
                         .withTls()
                         .hasTls())
                 .isTrue();
+    }
+
+    @Test
+    void manyClientsAreForTheGroupAlone() {
+        Schedule schedule = schedule(1, 1_000, 256, 0, List.of());
+        Baseline none = new Baseline(PlainTransport.GRPC, PlainSettings.TUNED, false);
+
+        assertThat(new BenchOptions(subject(64, 1_000, 3), none, schedule, Durability.SYNCED)
+                        .subject()
+                        .clients())
+                .isEqualTo(1_000);
+        assertThat(new BenchOptions(subject(64, 64, 3), Baseline.DEFAULT, schedule, Durability.SYNCED)
+                        .subject()
+                        .clients())
+                .isEqualTo(64);
+        assertRefused(
+                () -> new BenchOptions(subject(64, 65, 3), Baseline.DEFAULT, schedule, Durability.SYNCED),
+                "clients=65, accepted: up to 64 beside plain Ratis, more with --group-only");
     }
 
     private static void assertRefused(Runnable attempt, String message) {

@@ -121,7 +121,8 @@ final class BenchCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "1",
             description = "How many clients, with a connection and a session each, share the load by turns, 1 to "
-                    + Subject.CLIENTS_MAX + " (default: ${DEFAULT-VALUE}).")
+                    + BenchOptions.PLAIN_CLIENTS_MAX + ", or to " + Subject.CLIENTS_MAX
+                    + " with --group-only (default: ${DEFAULT-VALUE}).")
     private List<String> clients = new ArrayList<>();
 
     @Option(

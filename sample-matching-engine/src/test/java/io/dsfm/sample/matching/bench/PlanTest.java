@@ -144,7 +144,7 @@ final class PlanTest {
     void refusesWhatIsNotAcceptedByNameAndValue() {
         assertRefused(plan(List.of(), List.of(1), List.of(4), null), "nodes=4, accepted: 1, 3 or 5");
         assertRefused(plan(List.of(63), List.of(1), List.of(3), null), "payload=63, accepted: 64 to 16384 bytes");
-        assertRefused(plan(List.of(), List.of(1, 65), List.of(3), null), "clients=65, accepted: 1 to 64");
+        assertRefused(plan(List.of(), List.of(1, 1_001), List.of(3), null), "clients=1001, accepted: 1 to 1000");
         assertRefused(plan(List.of(), List.of(2, 2), List.of(3), null), "clients=[2, 2], accepted: each value once");
         assertRefused(
                 plan(List.of(), List.of(1), List.of(3), "ladder+oak"),
