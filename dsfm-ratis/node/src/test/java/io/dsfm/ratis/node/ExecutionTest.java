@@ -19,6 +19,7 @@ import io.dsfm.ratis.log.InputBatchCodec;
 import io.dsfm.ratis.node.election.Members;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
+import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.FlushPace;
@@ -342,6 +343,27 @@ final class ExecutionTest {
         seals.remove().run();
         awaitPublished(snapshots, taking);
         assertThat(taking.join().stored().term()).isEqualTo(2);
+    }
+
+    @Test
+    void aSnapshotIsTakenAgainIfItsInstanceIsRebuiltWhileItWaitsForTheDisk() throws Exception {
+        BlockingQueue<Runnable> seals = new LinkedBlockingQueue<>();
+        Snapshots snapshots = snapshots(seals::add);
+        openSession();
+        awaitExecuted(1);
+        CompletableFuture<Snapshots.Taken> taking = snapshots.take();
+        eventually("it is written", () -> !seals.isEmpty());
+
+        execution.onFarBehind(instance);
+        eventually("it has stopped", () -> instance.state() == InstanceState.STOPPED);
+        instance.rebuild(instance.unsoundThrough());
+        eventually("it is trusted again", instance::isTrusted);
+        seals.remove().run();
+
+        eventually("it is written again", () -> !seals.isEmpty());
+        assertThat(store.getSnapshotDir()).isEmptyDirectory();
+        seals.remove().run();
+        awaitPublished(snapshots, taking);
     }
 
     @Test

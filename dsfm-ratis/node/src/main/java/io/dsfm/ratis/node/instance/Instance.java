@@ -577,6 +577,11 @@ public final class Instance implements Runnable {
         return trust.isTrusted();
     }
 
+    /** How often it was rebuilt: that it is trusted says nothing of a state from before. */
+    public long rebuilds() {
+        return trust.rebuilds();
+    }
+
     public InstanceState state() {
         return trust.state();
     }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.QuarantineReason;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -26,6 +27,8 @@ final class Trust {
     private volatile long unsoundThrough;
     /** Whether it is quarantined for another reason than being wrong. */
     private volatile boolean isSound;
+
+    private final AtomicLong rebuilds = new AtomicLong();
 
     InstanceState state() {
         return state.get();
@@ -108,7 +111,13 @@ final class Trust {
         rebuildAskedFor = NOT_ASKED;
     }
 
+    /** How often its state was given up for another; counted before it can be trusted again. */
+    long rebuilds() {
+        return rebuilds.get();
+    }
+
     void onRebuilding() {
+        rebuilds.incrementAndGet();
         state.set(InstanceState.REBUILDING);
     }
 

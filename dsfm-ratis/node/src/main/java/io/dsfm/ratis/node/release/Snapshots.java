@@ -90,6 +90,7 @@ public final class Snapshots {
      * A snapshot as its instance has written it.
      *
      * @param truncations how often the log had been truncated, and that undone, when it was written
+     * @param rebuilds how often the instance had been rebuilt by then
      */
     private record Written(
             Instance instance,
@@ -97,6 +98,7 @@ public final class Snapshots {
             long sequence,
             long position,
             long truncations,
+            long rebuilds,
             CompletableFuture<Taken> taking) {}
 
     /** A snapshot that waits for the last entry in it to be committed. */
@@ -176,7 +178,14 @@ public final class Snapshots {
                     // Of an instance that has yet to revert after a truncation it is never published.
                     long truncations = execution.feed().truncationsUndoneBy(instance.ordinal());
                     SnapshotStore.Aside aside = store.writeAside(replica);
-                    return new Written(instance, aside, replica.sequence(), replica.position(), truncations, taking);
+                    return new Written(
+                            instance,
+                            aside,
+                            replica.sequence(),
+                            replica.position(),
+                            truncations,
+                            instance.rebuilds(),
+                            taking);
                 })
                 .thenApplyAsync(this::seal, sealing)
                 .whenComplete((done, failure) -> {
@@ -218,7 +227,8 @@ public final class Snapshots {
         }
         // Part of it may have been truncated from the log, or it is the state of one that was found wrong since.
         boolean isUnsound = execution.feed().truncations() != waiting.truncations()
-                || !waiting.instance().isTrusted();
+                || !waiting.instance().isTrusted()
+                || waiting.instance().rebuilds() != waiting.rebuilds();
         if (!isUnsound && execution.release().comparedPosition() < waiting.position()) {
             return;
         }
