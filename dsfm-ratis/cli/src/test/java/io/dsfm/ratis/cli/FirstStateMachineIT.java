@@ -27,6 +27,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class FirstStateMachineIT {
 
     private static final Path DOCUMENT = Path.of("../../docs/first-state-machine.md");
+    /** Two nodes begin a group without the third, which a reader does not overtake, and a script may. */
+    private static final String AWAIT_ALL_NODES = """
+            for n in n1 n2 n3; do
+                until (
+                    port=$(sed -n 's|.*live page is http://127.0.0.1:\\([0-9]*\\)/|\\1|p' $n.log)
+                    [[ -n $port ]] && exec 3<>/dev/tcp/127.0.0.1/$port &&
+                        printf 'GET /readyz HTTP/1.1\\r\\nHost: 127.0.0.1:%s\\r\\n\\r\\n' $port >&3 &&
+                        read -r _ status _ <&3 && [[ $status == 200 ]]
+                ); do sleep 0.2; done
+            done""";
 
     @TempDir
     private Path directory;
@@ -83,7 +93,13 @@ final class FirstStateMachineIT {
     @Test
     @Timeout(540)
     void commandsPrintWhatTheDocumentSays() throws Exception {
-        List<Command> commands = Tutorial.read(DOCUMENT).commands();
+        List<Command> commands = new ArrayList<>();
+        for (Command command : Tutorial.read(DOCUMENT).commands()) {
+            if (command.line().startsWith("./dsfm transfer")) {
+                commands.add(new Command(AWAIT_ALL_NODES, List.of()));
+            }
+            commands.add(command);
+        }
 
         try (Terminal terminal = new Terminal(directory)) {
             terminal.run(commands);

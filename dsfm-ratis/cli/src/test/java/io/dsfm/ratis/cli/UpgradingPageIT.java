@@ -103,6 +103,13 @@ final class UpgradingPageIT {
         }
     }
 
+    /** A reader whom the command tells that a candidate has compared nothing yet tries again. */
+    private static String onceCompared(String activate) {
+        return "until " + activate
+                + " >said 2>refused; status=$?; ((status == 0)) || ! grep -q 'compared no input' refused;"
+                + " do sleep 1; done; cat said; cat refused >&2; ((status == 0))";
+    }
+
     @Test
     @Timeout(540)
     void tenCommandsLeadToTheNextReleaseWithoutAStop() throws Exception {
@@ -121,8 +128,8 @@ final class UpgradingPageIT {
                 commands.add(new Command("until " + command.line() + " | grep -q fees; do sleep 1; done", List.of()));
             }
             // in the node: six processes more would have to share the machine
-            commands.add(new Command(
-                    command.line().replace("role: candidate}", "role: candidate, process: none}"), command.output()));
+            String line = command.line().replace("role: candidate}", "role: candidate, process: none}");
+            commands.add(new Command(line.startsWith("./dsfm activate") ? onceCompared(line) : line, command.output()));
         }
         commands.add(new Command("touch ended", List.of()));
         commands.add(new Command("until [[ -e left ]]; do sleep 0.1; done", List.of()));
