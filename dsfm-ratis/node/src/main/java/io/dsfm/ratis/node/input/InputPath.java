@@ -58,6 +58,8 @@ public final class InputPath {
     static final int CROWDED_INPUTS_MIN = 16;
 
     private static final int CROWDED_BYTES_MIN = 32 << 10;
+    /** Nothing waits for an entry older than this, which is not short of processors: a disk or a node stands still. */
+    static final long CROWDED_NANOS_MAX = 10_000_000L;
 
     private static final long NO_DEADLINE = Long.MAX_VALUE;
 
@@ -107,6 +109,10 @@ public final class InputPath {
     private volatile long soonestNanos = NO_DEADLINE;
 
     private volatile @Nullable PendingInput carried;
+    /** Whether the thread sleeps no longer than {@link #CROWDED_NANOS_MAX}. */
+    private volatile boolean isWatchful;
+
+    private long lastAppendNanos;
     private long lastTimestampNanos;
     private long lastCheckpointNanos;
     private long lastCheckpointSequence;
@@ -223,7 +229,8 @@ public final class InputPath {
         if (progress.get().nextDeadlineNanos() < deadline) {
             return 0; // came before soonestNanos was set, so that onProgress did not wake this thread
         }
-        return Math.min(IDLE_NANOS, Math.max(waitNanos, TIMER_RETRY_NANOS));
+        isWatchful = inFlight.get() > 0 && appending.isCrowded();
+        return Math.min(isWatchful ? CROWDED_NANOS_MAX : IDLE_NANOS, Math.max(waitNanos, TIMER_RETRY_NANOS));
     }
 
     /** Makes entries of what waits, as far as it goes; by the calling thread, unless another is at it. */
@@ -336,11 +343,16 @@ public final class InputPath {
     /** Whether too little waits to be worth an entry beside those under way. */
     private boolean isGathering() {
         int inputs = waiting.size();
-        return appending.isCrowded()
+        boolean isGathering = appending.isCrowded()
                 && carried == null
                 && inputs > 0
                 && inputs < Math.min(CROWDED_INPUTS_MIN, limits.entryInputs())
-                && waitingBytes.get() < CROWDED_BYTES_MIN;
+                && waitingBytes.get() < CROWDED_BYTES_MIN
+                && nanoClock.getAsLong() - lastAppendNanos < CROWDED_NANOS_MAX;
+        if (isGathering && !isWatchful) {
+            duty.signal(); // no answer may come
+        }
+        return isGathering;
     }
 
     /** Whether something may wait for earlier inputs to be answered. */
@@ -384,6 +396,7 @@ public final class InputPath {
         for (PendingInput pending : batch) {
             InputBatchCodec.write(entry, pending.input(), pending.bytes().asReadOnlyByteBuffer());
         }
+        lastAppendNanos = nanoClock.getAsLong();
         inFlight.incrementAndGet();
         inFlightBytes.addAndGet(bytes);
         metrics.onEntry(batch.size(), bytes);

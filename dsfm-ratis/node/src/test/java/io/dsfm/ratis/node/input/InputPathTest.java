@@ -133,6 +133,17 @@ final class InputPathTest implements LogWriter {
     }
 
     @Test
+    void inACrowdedGroupNothingWaitsLongForAnEntryThatIsNotCommitted() {
+        InputPath path = crowdedWithOneEntryUnderWay(true);
+        path.offer(input(2, 1));
+
+        nanos += InputPath.CROWDED_NANOS_MAX - 1;
+        assertThat(path.doWork()).isFalse();
+        nanos++;
+        assertThat(path.doWork()).isTrue();
+    }
+
+    @Test
     void inACrowdedGroupManyInputsOrLongOnesDoNotWait() {
         InputPath path = crowdedWithOneEntryUnderWay(true);
 
