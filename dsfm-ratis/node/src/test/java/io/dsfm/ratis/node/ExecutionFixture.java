@@ -1,0 +1,210 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.InstanceListener;
+import io.dsfm.ratis.node.instance.ReplicaStore;
+import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.log.FlushPace;
+import io.dsfm.ratis.node.log.ModelLog;
+import io.dsfm.ratis.node.release.DivergenceAlarm;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.Publication;
+import io.dsfm.ratis.node.release.ReleaseAgent;
+import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.node.stream.StreamAgent;
+import io.dsfm.ratis.thread.Fatal;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node's instance and its release thread over a log of which the test says what it holds. */
+abstract class ExecutionFixture {
+
+    static final long CLIENT = 7;
+    static final SnapshotFile.Identity IDENTITY = new SnapshotFile.Identity("test", LedgerMachine.APPLICATION, 1);
+    static final StateMachineProvider PLAIN =
+            LedgerMachine.catalog().providers().get(0);
+
+    @TempDir
+    Path directory;
+
+    final ModelLog log = new ModelLog();
+    final EntryFeed feed = new EntryFeed(2, log);
+    final List<String> failures = new ArrayList<>();
+    /** The instance's thread is to end by an error. */
+    volatile boolean dies;
+    /** After each turn of a thread, while this node leads. */
+    volatile Runnable afterwards = () -> {};
+
+    /** How often the instance has looked for an entry. */
+    final AtomicInteger looks = new AtomicInteger();
+
+    Instance instance;
+    Execution execution;
+
+    @BeforeEach
+    void startExecution() throws IOException {
+        Fatal fatal = (what, cause) -> failures.add(what);
+        DivergenceAlarm alarm = new DivergenceAlarm("n1", 1, instance -> "plain");
+        StreamAgent stream = new StreamAgent(NodeConfig.Stream.DEFAULT, directory.resolve("stream"), System::nanoTime);
+        List<Instance> instances = new ArrayList<>();
+        ReplicaStore replicas = new ReplicaStore() {
+            @Override
+            public Replica create() {
+                return new Replica(PLAIN.create(), 1 << 10);
+            }
+
+            @Override
+            public Replica restore(long index) {
+                return create();
+            }
+        };
+        InstanceListener listener = new InstanceListener() {
+            @Override
+            public void onProgress(Instance progressed) {
+                if (dies) {
+                    throw new IllegalStateException("planted");
+                }
+                execution.onProgress(progressed);
+            }
+
+            @Override
+            public void onReturned(Instance returned, long index) {
+                execution.onReturned(returned, index);
+            }
+
+            @Override
+            public void onCheckpointMismatch(Instance found, CheckpointMismatch mismatch, long index) {
+                execution.onCheckpointMismatch(found, mismatch, index);
+            }
+        };
+        instance = new Instance(0, PLAIN, replicas, feed, this::looks, listener, fatal);
+        instances.add(instance);
+        ReleaseRules rules = new ReleaseRules(
+                ReleaseLevel.COMMITTED,
+                List.of("n1", "n2", "n3"),
+                0,
+                1 << 12,
+                NodeConfig.Arbitration.DEFAULT,
+                () -> true);
+        ReleaseAgent release = new ReleaseAgent(
+                instances,
+                feed,
+                rules,
+                alarm,
+                new Publication(stream),
+                System::nanoTime,
+                acknowledged -> {},
+                () -> afterwards.run(),
+                fatal);
+        execution = new Execution(instances, feed, release, alarm, stream, progress -> {}, FlushPace.NONE, false);
+        execution.start();
+        execution.open();
+    }
+
+    @AfterEach
+    void stopExecution() throws InterruptedException {
+        execution.stop();
+        execution.stream().stop();
+        assertThat(failures).isEmpty();
+    }
+
+    private boolean looks(int ordinal, long position) {
+        looks.incrementAndGet();
+        return false;
+    }
+
+    /** What the instance was given to do before is done, and what follows from it. */
+    final void drainedTasks() throws Exception {
+        instance.execute(replica -> true).get(10, TimeUnit.SECONDS);
+        drained();
+    }
+
+    final void openSession() throws IOException {
+        add(new InputBatch(
+                1,
+                1,
+                1,
+                List.of(
+                        new Input.ChangeSettings(new Settings(1_000_000_000_000L, 10, 64, 1 << 12, 1_000)),
+                        new Input.OpenSession(CLIENT, 1)),
+                new byte[0]));
+        execution.onCommitted(new EntryId(1, 1));
+    }
+
+    final void submit(long term, long index, long number) throws IOException {
+        byte[] bytes = LedgerMachine.input("input");
+        add(new InputBatch(
+                term, index, index, List.of(new Input.Submit(CLIENT, 1, number, 0, false, 0, bytes.length)), bytes));
+    }
+
+    final void add(InputBatch batch) throws IOException {
+        execution.onAppended(batch);
+        log.entries.put(batch.index(), batch);
+    }
+
+    final void awaitExecuted(long index) {
+        eventually("entry " + index + " is executed", () -> instance.progress().index() == index);
+    }
+
+    /** Everything told to the release thread before has had its consequences. */
+    final void drained() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            execution.release().scores().get(10, TimeUnit.SECONDS);
+        }
+    }
+
+    final long releasedSequence() {
+        return execution.release().released().sequence();
+    }
+
+    /** A snapshot of another log, of which this one knows nothing. */
+    final Path otherState() throws IOException {
+        Replica other = new Replica(PLAIN.create(), 1 << 10);
+        other.execute(
+                new InputBatch(
+                        2,
+                        280,
+                        280,
+                        List.of(
+                                new Input.ChangeSettings(new Settings(1_000_000_000_000L, 10, 64, 1 << 12, 1_000)),
+                                new Input.OpenSession(CLIENT, 1)),
+                        new byte[0]),
+                outcome -> {});
+        Path file = directory.resolve("snapshot");
+        Files.deleteIfExists(file);
+        SnapshotFile.write(file, IDENTITY, other::writeSnapshot);
+        return file;
+    }
+
+    final void restore(Path snapshot) {
+        try {
+            log.entries.clear();
+            log.start = 281;
+            execution.restore(snapshot, IDENTITY, new EntryId(2, 280));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.log.InputBatchCodec;
+import io.dsfm.ratis.node.election.Members;
+import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.node.log.LogThread;
+import io.dsfm.ratis.node.release.DataVersion;
+import io.dsfm.ratis.node.release.Snapshots;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.node.snapshot.SnapshotTroubles;
+import io.dsfm.ratis.proto.Leader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Snapshots that are taken or installed while the log and the instance change under them. */
+@Tag("slow")
+final class ExecutionSnapshotTest extends ExecutionFixture {
+
+    private final SnapshotStore store = new SnapshotStore(IDENTITY);
+    /** Snapshots that are written, and wait until the test forces them to disk. */
+    private final BlockingQueue<Runnable> seals = new LinkedBlockingQueue<>();
+
+    @Test
+    void aSnapshotOfTheStateBeforeIsNotPublishedWhenAnotherTakesItsPlace() throws Exception {
+        Snapshots snapshots = snapshots();
+        openSession();
+        submit(1, 2, 1);
+        awaitExecuted(2);
+        CompletableFuture<Snapshots.Taken> taking = snapshots.take();
+        drainedTasks();
+        assertThat(taking).as("it waits for the commit").isNotDone();
+
+        feed.suspend();
+        restore(otherState());
+        execution.open();
+        submit(3, 281, 1);
+        submit(3, 282, 2);
+        execution.onCommitted(new EntryId(3, 281));
+        execution.onCommitted(new EntryId(3, 282));
+        awaitPublished(snapshots, taking);
+
+        assertThat(taking.join().stored().index()).isGreaterThanOrEqualTo(280);
+    }
+
+    @Test
+    void resultsLeaveWhileASnapshotWaitsForTheDiskAndItHasNoNameUntilThen() throws Exception {
+        Snapshots snapshots = snapshots(seals::add);
+        openSession();
+        awaitExecuted(1);
+        CompletableFuture<Snapshots.Taken> taking = takeUntilWritten(snapshots);
+
+        submit(1, 2, 1);
+        execution.onCommitted(new EntryId(1, 2));
+        eventually("a result leaves", () -> releasedSequence() == 1);
+        snapshots.publishIfCommitted();
+        drainedTasks();
+        assertThat(store.getSnapshotDir()).isEmptyDirectory();
+
+        seals.remove().run();
+        awaitPublished(snapshots, taking);
+        assertThat(taking.join().stored().index()).isEqualTo(1);
+        SnapshotFile.verify(taking.join().stored().file());
+    }
+
+    @Test
+    void aSnapshotIsTakenAgainIfItsEntriesAreTruncatedWhileItWaitsForTheDisk() throws Exception {
+        Snapshots snapshots = snapshots(seals::add);
+        openSession();
+        submit(1, 2, 1);
+        awaitExecuted(2);
+        CompletableFuture<Snapshots.Taken> taking = takeUntilWritten(snapshots);
+
+        log.entries.tailMap(2L, true).clear();
+        submit(2, 2, 1);
+        execution.onCommitted(new EntryId(2, 2));
+        eventually("the other entry is executed", () -> instance.progress().term() == 2);
+        seals.remove().run();
+
+        eventually("it is written again", () -> !seals.isEmpty());
+        seals.remove().run();
+        awaitPublished(snapshots, taking);
+        assertThat(taking.join().stored().term()).isEqualTo(2);
+    }
+
+    @Test
+    void aSnapshotIsTakenAgainIfItsInstanceIsRebuiltWhileItWaitsForTheDisk() throws Exception {
+        Snapshots snapshots = snapshots(seals::add);
+        openSession();
+        awaitExecuted(1);
+        CompletableFuture<Snapshots.Taken> taking = takeUntilWritten(snapshots);
+
+        execution.onFarBehind(instance);
+        eventually("it has stopped", () -> instance.state() == InstanceState.STOPPED);
+        instance.rebuild(instance.unsoundThrough());
+        eventually("it is trusted again", instance::isTrusted);
+        seals.remove().run();
+
+        eventually("it is written again", () -> !seals.isEmpty());
+        assertThat(store.getSnapshotDir()).isEmptyDirectory();
+        seals.remove().run();
+        awaitPublished(snapshots, taking);
+    }
+
+    @Test
+    void aSnapshotThatCannotBeForcedFailsAndTheNextOneIsTaken() throws Exception {
+        Snapshots snapshots = snapshots(seals::add);
+        openSession();
+        awaitExecuted(1);
+        CompletableFuture<Snapshots.Taken> failing = takeUntilWritten(snapshots);
+
+        Files.delete(store.getTmpDir().toPath().resolve("snapshot.1_1.aside"));
+        seals.remove().run();
+
+        eventually("it has failed", failing::isDone);
+        assertThatThrownBy(failing::join).hasCauseInstanceOf(IOException.class);
+        CompletableFuture<Snapshots.Taken> next = takeUntilWritten(snapshots);
+        seals.remove().run();
+        awaitPublished(snapshots, next);
+        assertThat(next.join().stored().index()).isEqualTo(1);
+    }
+
+    @Test
+    void aSnapshotByOneThatHasYetToReturnFromATruncationIsNotPublished() throws Exception {
+        Snapshots snapshots = snapshots();
+        openSession();
+        submit(1, 2, 1);
+        awaitExecuted(2);
+        CountDownLatch isBusy = new CountDownLatch(1);
+        instance.execute(replica -> isBusy.await(10, TimeUnit.SECONDS));
+        // Another entry takes the place of what was executed, while the instance has the snapshot before it.
+        log.entries.tailMap(2L, true).clear();
+        submit(2, 2, 1);
+        CompletableFuture<Snapshots.Taken> taking = snapshots.take();
+        isBusy.countDown();
+        execution.onCommitted(new EntryId(2, 2));
+        awaitPublished(snapshots, taking);
+        eventually(
+                "it has returned, and executed the other",
+                () -> instance.progress().term() == 2);
+
+        // While it returned there may have been nothing to take one of.
+        CompletableFuture<Snapshots.Taken> taken = taking.isCompletedExceptionally() ? snapshots.take() : taking;
+        awaitPublished(snapshots, taken);
+        assertThat(taken.join().stored().term()).isEqualTo(2);
+    }
+
+    /** Ratis tells of entries at once, of the snapshot only when it is in place, and waits for neither. */
+    @Test
+    void whatComesWhileAnInstalledSnapshotIsLoadedIsExecutedBehindIt() throws Exception {
+        Snapshots snapshots = snapshots();
+        openSession();
+        awaitExecuted(1);
+        GroupStateMachine machine = machine(snapshots);
+
+        machine.pause();
+        Files.move(otherState(), store.getSnapshotDir().toPath().resolve("snapshot.2_280"));
+        log.entries.clear();
+        log.start = 281;
+        TransactionContext first = append(machine, 281, 1);
+        drainedTasks();
+        drainedTasks(); // between the two the instance looks for an entry
+        assertThat(instance.progress().index())
+                .as("it does not fit on the state before")
+                .isEqualTo(1);
+        machine.reinitialize();
+        awaitExecuted(281);
+        TransactionContext second = append(machine, 282, 2);
+        machine.applyTransaction(first);
+        machine.applyTransaction(second);
+
+        eventually("both have left", () -> execution.release().released().index() == 282);
+        assertThat(releasedSequence()).isEqualTo(2);
+    }
+
+    /** Ratis keeps a log that is longer than the snapshot, whosever entries it has. */
+    @Test
+    void aLogWithOtherEntriesThanAnInstalledSnapshotEndsTheNode() throws Exception {
+        GroupStateMachine machine = machine(snapshots());
+        machine.pause();
+        Files.move(otherState(), store.getSnapshotDir().toPath().resolve("snapshot.2_280"));
+        log.others.put(280L, 1L);
+
+        assertThatThrownBy(machine::reinitialize).hasMessageContaining("index=280, term=1, snapshot's term=2");
+        assertThat(failures).hasSize(1);
+        failures.clear();
+    }
+
+    private GroupStateMachine machine(Snapshots snapshots) {
+        GroupStateMachine machine = new GroupStateMachine(
+                execution,
+                store,
+                snapshots,
+                new Members(List.of()),
+                new NobodyListens(),
+                identity -> {},
+                new LogThread(),
+                (what, cause) -> failures.add(what));
+        machine.getLifeCycle().transition(LifeCycle.State.STARTING);
+        machine.getLifeCycle().transition(LifeCycle.State.RUNNING);
+        return machine;
+    }
+
+    private TransactionContext append(GroupStateMachine machine, long index, long number) {
+        byte[] input = LedgerMachine.input("input");
+        Input submit = new Input.Submit(CLIENT, 1, number, 0, false, 0, input.length);
+        ByteBuffer bytes = ByteBuffer.allocate(InputBatchCodec.HEADER_BYTES + InputBatchCodec.sizeBytes(submit));
+        InputBatchCodec.writeHeader(bytes, index, 1);
+        InputBatchCodec.write(bytes, submit, ByteBuffer.wrap(input));
+        LogEntryProto entry = LogEntryProto.newBuilder()
+                .setTerm(3)
+                .setIndex(index)
+                .setStateMachineLogEntry(
+                        StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(bytes.array())))
+                .build();
+        TransactionContext appended = machine.startTransaction(entry, RaftPeerRole.FOLLOWER);
+        log.entries.put(index, InputBatchCodec.decode(3, index, bytes.array()));
+        return appended;
+    }
+
+    private static final class NobodyListens implements GroupStateMachine.LeadershipListener {
+        @Override
+        public void onLeaderChanged(Leader leader) {}
+
+        @Override
+        public void onLeader(long term, boolean leads) {}
+
+        @Override
+        public void onMember(EntryId entry) {}
+    }
+
+    private CompletableFuture<Snapshots.Taken> takeUntilWritten(Snapshots snapshots) {
+        CompletableFuture<Snapshots.Taken> taking = snapshots.take();
+        eventually("it is written", () -> !seals.isEmpty());
+        return taking;
+    }
+
+    private static void awaitPublished(Snapshots snapshots, CompletableFuture<Snapshots.Taken> taking) {
+        eventually("the snapshot is taken", () -> {
+            snapshots.publishIfCommitted();
+            return taking.isDone();
+        });
+    }
+
+    private Snapshots snapshots() throws IOException {
+        return snapshots(Runnable::run);
+    }
+
+    private Snapshots snapshots(Executor sealing) throws IOException {
+        execution.stream().start();
+        store.init(RaftStorage.newBuilder()
+                .setDirectory(directory.resolve("raft").toFile())
+                .setLogCorruptionPolicy(RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION)
+                .setOption(RaftStorage.StartupOption.FORMAT)
+                .setStorageFreeSpaceMin(SizeInBytes.valueOf("1MB"))
+                .build());
+        return new Snapshots(
+                NodeConfig.Snapshots.DEFAULT,
+                store,
+                execution,
+                new DataVersion(store, directory, 1),
+                purged -> {},
+                new SnapshotTroubles(),
+                sealing);
+    }
+}
