@@ -62,7 +62,7 @@ node_flags="-Dio.netty.leakDetection.level=disabled -XX:GCTimeRatio=99 $archive_
 if ((${version%%[.+]*} == 25)); then
     node_flags+=" -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier2ProfileDelayFactor=1"
 fi
-if (($(getconf _NPROCESSORS_ONLN) <= 4)); then
+if (($(nproc) <= 4)); then
     node_flags+=" -XX:InlineSmallCode=500 -XX:FreqInlineSize=100"
 fi
 if grep -qsE '\[(always|madvise)\]' /sys/kernel/mm/transparent_hugepage/enabled; then

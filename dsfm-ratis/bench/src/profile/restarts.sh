@@ -26,7 +26,7 @@ echo "Ballast\$Provider" >"$scratch/classes/META-INF/services/io.dsfm.statemachi
 
 # The nodes inherit these flags, and so compile and collect as under `dsfm node`.
 node_flags=(-XX:TieredStopAtLevel=4 -XX:+UseG1GC -XX:GCTimeRatio=99 -Dio.netty.leakDetection.level=disabled)
-if (($(getconf _NPROCESSORS_ONLN) <= 4)); then
+if (($(nproc) <= 4)); then
     node_flags+=(-XX:InlineSmallCode=500 -XX:FreqInlineSize=100)
 fi
 

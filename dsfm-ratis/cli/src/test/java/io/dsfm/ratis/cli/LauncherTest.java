@@ -213,7 +213,8 @@ final class LauncherTest {
         Path limit = Path.of("/sys/fs/cgroup/cpu.max"); // of a container, which counts too
         boolean isLimited = Files.exists(limit) && !Files.readString(limit).startsWith("max");
         for (String processors : isLimited ? List.of("2") : List.of("2", "64")) {
-            tool("getconf", "echo " + processors);
+            tool("getconf", "echo 64"); // of the machine, of which `taskset` may allow fewer
+            tool("nproc", "echo " + processors);
             boolean isFew = processors.equals("2");
 
             assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Dx=y"), "demo").out)
@@ -223,6 +224,9 @@ final class LauncherTest {
                             + "<-Dx=y><-cp>");
             assertThat(dsfm(Map.of(), "prepare").out.contains("<-XX:InlineSmallCode=500>"))
                     .as("the training compiles as nodes do")
+                    .isEqualTo(isFew);
+            assertThat(dsfm(Map.of(), "bench").out.contains("<-XX:InlineSmallCode=500>"))
+                    .as("so do the servers of the benchmark")
                     .isEqualTo(isFew);
         }
     }
