@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DataDirectory;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.ListenCheck;
@@ -14,6 +15,8 @@ import io.dsfm.ratis.tls.NodeTls;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -79,11 +82,10 @@ final class NodeCommand implements Callable<Integer> {
         ListenCheck.check(config);
         DataDirectory.check(config, chosen.version(config));
 
-        if (!startsCold) {
-            NodePreparation.prepare(configFile, tls != null);
-            NodePreparation.run(config, tls);
-        }
         PrintWriter err = spec.commandLine().getErr();
+        if (!startsCold) {
+            prepare(config, tls, err);
+        }
         DsfmNode node = joins ? DsfmNode.join(config, catalog) : DsfmNode.start(config, catalog);
         long patienceMillis = 0; // as long as it takes
         try (NodeShutdown shutdown =
@@ -102,6 +104,26 @@ final class NodeCommand implements Callable<Integer> {
             close(node, patienceMillis);
         }
         return ExitCode.OK.code();
+    }
+
+    /** A signal interrupts it, and the process ends in order once the scratch files are gone. */
+    private void prepare(NodeConfig config, @Nullable NodeTls tls, PrintWriter err)
+            throws ConfigException, InterruptedException {
+        Thread main = Thread.currentThread();
+        CountDownLatch ended = new CountDownLatch(1);
+        AutoCloseable preparation = () -> {
+            main.interrupt();
+            ended.await();
+        };
+        try (NodeShutdown shutdown =
+                NodeShutdown.onSignal(preparation, config.timeouts().shutdown(), err)) {
+            try {
+                NodePreparation.prepare(configFile, tls != null);
+                NodePreparation.run(config, tls);
+            } finally {
+                ended.countDown();
+            }
+        }
     }
 
     /** The process ends when this returns, whether the node has come to its end or not. */

@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.warmup.ClassArchive;
+import io.dsfm.ratis.warmup.Scratch;
 import io.dsfm.ratis.warmup.Training;
 import io.dsfm.ratis.warmup.WarmUp;
 import java.io.IOException;
@@ -44,8 +45,7 @@ final class NodePreparation {
         try {
             if (archive.get().makeIfMissing(training(config, hasTls, TRAINING_LOAD))) {
                 LOG.info(
-                        "from now on nodes start faster with these jars: archive={}, tookMillis={}",
-                        archive.get().file(),
+                        "from now on nodes start faster with these jars: tookMillis={}",
                         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
             }
         } catch (IOException e) {
@@ -89,8 +89,6 @@ final class NodePreparation {
     }
 
     private static Path scratch() {
-        return Path.of(
-                System.getProperty("java.io.tmpdir"),
-                "dsfm-warm-up-" + ProcessHandle.current().pid());
+        return Scratch.of(ProcessHandle.current());
     }
 }

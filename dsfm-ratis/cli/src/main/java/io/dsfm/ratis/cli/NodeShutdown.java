@@ -29,8 +29,14 @@ final class NodeShutdown implements AutoCloseable {
 
     /** Installs this object, which also ends the process when a thread fails with an uncaught exception. */
     static NodeShutdown install(AutoCloseable node, Duration bound, PrintWriter err) {
-        NodeShutdown shutdown = new NodeShutdown(node, bound, err);
+        NodeShutdown shutdown = onSignal(node, bound, err);
         Thread.setDefaultUncaughtExceptionHandler(shutdown::onUncaught);
+        return shutdown;
+    }
+
+    /** Installs it for signals alone. */
+    static NodeShutdown onSignal(AutoCloseable node, Duration bound, PrintWriter err) {
+        NodeShutdown shutdown = new NodeShutdown(node, bound, err);
         Runtime.getRuntime().addShutdownHook(shutdown.hook);
         return shutdown;
     }
@@ -41,7 +47,12 @@ final class NodeShutdown implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            hook.join(); // the process is ending already, and the hook decides on the exit code
+            // The process is ending already, and the hook decides on the exit code.
+            try {
+                hook.join();
+            } catch (InterruptedException byHook) {
+                hook.join();
+            }
         }
     }
 

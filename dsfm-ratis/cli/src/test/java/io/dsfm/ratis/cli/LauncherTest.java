@@ -269,8 +269,11 @@ final class LauncherTest {
         assertThat(first).startsWith(folder.resolve("cache").toString());
         assertThat(dsfm(cached, "status").out).doesNotContain("archive").doesNotContain("Archive");
 
-        write(Path.of(first), "");
+        writeArchive(Path.of(first));
         assertThat(dsfm(cached, "status").out).contains("<-XX:SharedArchiveFile=" + first + ">");
+        write(Path.of(first), "cut");
+        assertThat(dsfm(cached, "node").out).contains(first).doesNotContain("SharedArchiveFile");
+        writeArchive(Path.of(first));
         assertThat(dsfm(Map.of("DSFM_CACHE", "off"), "node").out).doesNotContain("rchive");
         for (String own : List.of("-Xshare:off", "-XX:SharedArchiveFile=mine")) {
             Map<String, String> both = new HashMap<>(cached);
@@ -288,19 +291,32 @@ final class LauncherTest {
         assertThat(archive(dsfm(cached, "node").out)).isNotEqualTo(first);
         java("25");
         String newer = archive(dsfm(cached, "node").out);
-        write(Path.of(newer), "");
+        writeArchive(Path.of(newer));
         assertThat(dsfm(cached, "node").out)
                 .contains("<-XX:AOTCache=" + newer + ">", "<-XX:Tier2ProfileDelayFactor=1>");
         java("27");
-        write(Path.of(archive(dsfm(cached, "node").out)), "");
+        writeArchive(Path.of(archive(dsfm(cached, "node").out)));
         assertThat(dsfm(cached, "node").out)
                 .as("a JVM does not start with a flag that it does not know")
                 .contains("<-XX:AOTCache=")
                 .doesNotContain("ProfileDelayFactor");
 
-        Run relative = dsfm(Map.of("DSFM_CACHE", "cache"), "node");
-        assertThat(relative.exitCode).isEqualTo(2);
-        assertThat(relative.err).contains("DSFM_CACHE is 'cache'; accepted: ");
+        for (String bad : List.of("cache", "/a:b")) {
+            Run refused = dsfm(Map.of("DSFM_CACHE", bad), "node");
+            assertThat(refused.exitCode).isEqualTo(2);
+            assertThat(refused.err).contains("DSFM_CACHE is '" + bad + "'; accepted: ");
+        }
+    }
+
+    @Test
+    void noArchiveIsPreparedForAJarThatIsMissing() throws Exception {
+        write(home.resolve("lib/dsfm-cli-0.1.jar"), "");
+        Path jar = folder.resolve("typo.jar");
+
+        Run refused = dsfm(Map.of("DSFM_CACHE", folder.toString(), "DSFM_CLASSPATH", jar.toString()), "prepare");
+
+        assertThat(refused.exitCode).isEqualTo(2);
+        assertThat(refused.err).contains("DSFM_CLASSPATH has '" + jar + "', which does not exist");
     }
 
     @Test
@@ -310,15 +326,20 @@ final class LauncherTest {
                 Map.of("DSFM_CACHE", folder.resolve("cache").toString());
         Path own = Path.of(archive(dsfm(cached, "node").out));
         Path ofImage = home.toRealPath().resolve("cache").resolve(own.getFileName());
-        write(ofImage, "");
+        writeArchive(ofImage);
         Files.setLastModifiedTime(ofImage, FileTime.fromMillis(20_000));
 
         assertThat(archive(dsfm(cached, "node").out)).isEqualTo(ofImage.toString());
         assertThat(archive(dsfm(cached, "prepare").out)).isEqualTo(own.toString());
-        write(own, "");
+        writeArchive(own);
         assertThat(archive(dsfm(cached, "node").out)).isEqualTo(own.toString());
         Files.setLastModifiedTime(own, FileTime.fromMillis(10_000));
         assertThat(archive(dsfm(cached, "node").out)).isEqualTo(ofImage.toString());
+    }
+
+    private static void writeArchive(Path file) throws IOException {
+        write(file, "classes");
+        write(Path.of(file + ".txt"), "origin\nbytes=7\ncrc32c=0\n");
     }
 
     private static String archive(String called) {

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.child;
 
 import java.io.File;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,19 +66,29 @@ public final class JvmFlags {
      */
     public static List<String> archive(List<String> others) {
         String file = System.getProperty(ARCHIVE, "");
-        if (file.isEmpty()
-                || !Files.isRegularFile(Path.of(file))
-                || others.stream().anyMatch(JvmFlags::isOfArchives)) {
+        if (file.isEmpty() || !isWhole(file) || others.stream().anyMatch(JvmFlags::isOfArchives)) {
             return List.of();
         }
         boolean isProfiled = Runtime.version().feature() >= PROFILED_SINCE;
         return Stream.of(
                         UNDELAYED_PROFILING.stream().filter(flag -> !isSet(flag, others)),
-                        Stream.of("-D" + ARCHIVE + "=" + file, (isProfiled ? AOT_CACHE : SHARED_ARCHIVE) + file),
+                        Stream.of(
+                                "-D" + ARCHIVE + "=" + file,
+                                "-XX:+VerifySharedSpaces",
+                                (isProfiled ? AOT_CACHE : SHARED_ARCHIVE) + file),
                         (isProfiled ? Stream.of("aot*", "cds*") : Stream.of("cds*"))
                                 .flatMap(tags -> Stream.of("-Xlog:" + tags + "=off", "-Xlog:" + tags + "=off:stderr")))
                 .flatMap(flags -> flags)
                 .toList();
+    }
+
+    /** Whether an archive has the size that is noted beside it. A JVM checks the content, but crashes on a file that is too short. */
+    private static boolean isWhole(String file) {
+        try {
+            return Files.readAllLines(Path.of(file + ".txt")).contains("bytes=" + Files.size(Path.of(file)));
+        } catch (IOException e) {
+            return false; // the other JVM starts without
+        }
     }
 
     /** Whether one of {@code others} gives a value to the same option as a flag of the form {@code NAME=VALUE}. */

@@ -17,11 +17,8 @@ import io.dsfm.ratis.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -143,7 +140,7 @@ public final class WarmUp {
     private int run() throws InterruptedException {
         int rounds = 0;
         try {
-            remove(directory);
+            Scratch.remove(directory);
             Files.createDirectories(directory);
             rounds = practise();
         } catch (IOException
@@ -153,14 +150,12 @@ public final class WarmUp {
                 | ExecutionException
                 | TimeoutException
                 | RuntimeException e) {
-            LOG.warn(FAILED + ", the node starts without it: {}", e.toString());
-        } finally {
-            end();
-            try {
-                remove(directory);
-            } catch (IOException e) {
-                LOG.warn("a scratch directory was not removed: directory={}, {}", directory, e.toString());
+            if (Thread.interrupted()) {
+                throw new InterruptedException("in the warm-up: " + e);
             }
+            LOG.warn(FAILED + ": {}", e.toString());
+        } finally {
+            cleanUp();
         }
         if (rounds > 0) {
             LOG.info(
@@ -171,11 +166,24 @@ public final class WarmUp {
         return rounds;
     }
 
-    /**
-     * Closes the nodes, all at once. One that does not end in time, as should never happen, is left running: the node
-     * that is to be started does not wait for it.
-     */
-    private void end() throws InterruptedException {
+    private void cleanUp() throws InterruptedException {
+        List<Thread> closers = closeAll();
+        try {
+            awaitEnd(closers);
+        } catch (InterruptedException e) {
+            awaitEnd(closers); // or they would write while their directory is removed
+            throw e;
+        } finally {
+            try {
+                Scratch.remove(directory);
+            } catch (IOException e) {
+                LOG.warn("a scratch directory was not removed: directory={}, {}", directory, e.toString());
+            }
+        }
+    }
+
+    /** Begins to close the nodes, all at once. */
+    private List<Thread> closeAll() {
         List<Thread> closers = new ArrayList<>();
         for (Member node : nodes) {
             Thread closer = new Thread(node.node()::close, "warm-up-end");
@@ -183,6 +191,11 @@ public final class WarmUp {
             closer.start();
             closers.add(closer);
         }
+        return closers;
+    }
+
+    /** One that does not end in time, as should never happen, is left running: the node that is to be started does not wait for it. */
+    private static void awaitEnd(List<Thread> closers) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + END_PATIENCE.toNanos();
         for (Thread closer : closers) {
             TimeUnit.NANOSECONDS.timedJoin(closer, Math.max(1, deadlineNanos - System.nanoTime()));
@@ -340,24 +353,5 @@ public final class WarmUp {
 
     private static HostPort address(ServerSocket socket) {
         return new HostPort(socket.getInetAddress().getHostAddress(), socket.getLocalPort());
-    }
-
-    private static void remove(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return;
-        }
-        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.delete(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path visited, IOException failure) throws IOException {
-                Files.delete(visited);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }

@@ -3,16 +3,20 @@ package io.dsfm.ratis.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Runs programs as people would. */
 final class Programs {
 
     private static final int PATIENCE_MINUTES = 10;
+    private static final int POLL_MILLIS = 50;
 
     /** How one ended, and all that it said. */
     record Run(int exitCode, String output) {
@@ -24,8 +28,29 @@ final class Programs {
 
     private Programs() {}
 
+    /** Unpacks what the build has packed; gives the program's home. */
+    static Path unpackInto(Path folder) throws Exception {
+        Path archive;
+        try (Stream<Path> built = Files.list(Path.of("target"))) {
+            archive = built.filter(file -> file.getFileName().toString().matches("dsfm-.*\\.tar\\.gz"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        Run tar = run(
+                folder, Map.of(), List.of("tar", "xzf", archive.toAbsolutePath().toString()));
+        assertThat(tar.exitCode()).as(tar.output()).isZero();
+        return folder.resolve(archive.getFileName().toString().replace(".tar.gz", ""));
+    }
+
     /** Runs one to its end; a program that does not exist ends with 127, as in a shell. */
     static Run run(Path folder, Map<String, String> environment, List<String> command) throws Exception {
+        return runUntil(folder, environment, command, said -> false);
+    }
+
+    /** The same, but it gets SIGTERM once {@code isFarEnough} holds for what it has said. */
+    static Run runUntil(
+            Path folder, Map<String, String> environment, List<String> command, Predicate<String> isFarEnough)
+            throws Exception {
         Path output = Files.createTempFile("program", ".log");
         try {
             ProcessBuilder builder = new ProcessBuilder(command)
@@ -35,7 +60,14 @@ final class Programs {
             builder.environment().keySet().removeIf(name -> name.startsWith("DSFM_") || name.startsWith("MAVEN_"));
             builder.environment().putAll(environment);
             Process process = builder.start();
-            boolean hasEnded = process.waitFor(PATIENCE_MINUTES, TimeUnit.MINUTES);
+            long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(PATIENCE_MINUTES);
+            while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS) && System.nanoTime() - endNanos < 0) {
+                if (isFarEnough.test(new String(Files.readAllBytes(output), StandardCharsets.UTF_8))) {
+                    process.destroy();
+                    break;
+                }
+            }
+            boolean hasEnded = process.waitFor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             process.destroyForcibly();
             assertThat(hasEnded).as(() -> command + " has not ended").isTrue();
             return new Run(process.exitValue(), Files.readString(output));
