@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class PaceTest {
 
@@ -56,12 +58,14 @@ final class PaceTest {
     }
 
     @Test
+    @Timeout(20)
     void whenItIsTimeTheSenderIsCalled() throws InterruptedException {
         CountDownLatch called = new CountDownLatch(1);
         Pace pace = new Pace(SendHold.every(Duration.ofMillis(50)), "n2", timer, called::countDown);
-        pace.onSending(0);
+        do {
+            pace.onSending(0);
+        } while (pace.isDue(0) && !Thread.interrupted()); // only if this thread stood still for the whole pause
 
-        assertThat(pace.isDue(0)).isFalse();
         assertThat(called.await(10, TimeUnit.SECONDS)).isTrue();
         assertThat(pace.isDue(0)).isTrue();
     }
@@ -74,27 +78,46 @@ final class PaceTest {
         assertThat(pace.isDue(7)).as("nobody is spare yet").isTrue();
         hold.spares().choose(List.of("n2", "n3"), 1);
 
+        CountDownLatch mayFire = holdTimer();
         assertThat(pace.isDue(0)).isFalse();
+        mayFire.countDown();
         assertThat(called.await(10, TimeUnit.SECONDS)).isTrue();
         assertThat(pace.isDue(7))
                 .as("answers to earlier ones are not waited for")
                 .isTrue();
         pace.onSending(0);
+        holdTimer();
         assertThat(pace.isDue(0)).as("the next ones wait again").isFalse();
         assertThat(new Pace(hold, "n2", timer, () -> {}).isDue(7)).isTrue();
     }
 
+    /** A spare follower's pause is so short that it could be over between two lines. */
+    private CountDownLatch holdTimer() throws InterruptedException {
+        CountDownLatch isHeld = new CountDownLatch(1);
+        CountDownLatch mayFire = new CountDownLatch(1);
+        timer.execute(() -> {
+            isHeld.countDown();
+            try {
+                mayFire.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt(); // the test is over
+            }
+        });
+        isHeld.await();
+        return mayFire;
+    }
+
     @Test
-    void whatThisThreadAppendsIsHeldUntilItIsLetGo() throws InterruptedException {
+    void whatThisThreadAppendsIsHeldUntilItIsLetGo() {
         SendHold hold = SendHold.every(Duration.ZERO);
         AtomicInteger sent = new AtomicInteger();
         hold.add(sent::incrementAndGet);
 
         hold.begin(false);
         assertThat(hold.isHeld()).isTrue();
-        Thread other = new Thread(() -> assertThat(hold.isHeld()).isFalse());
-        other.start();
-        other.join();
+        assertThat(CompletableFuture.supplyAsync(hold::isHeld, timer).join())
+                .as("in another thread")
+                .isFalse();
         hold.end();
         assertThat(hold.isHeld()).isFalse();
         assertThat(sent).hasValue(0);
