@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -56,7 +57,7 @@ final class Partition {
         cutOff.add(node);
     }
 
-    /** This node is cut off as soon as a leader has sent it the first entries of the log. */
+    /** This node is cut off as soon as it takes the first entries of the log. */
     void isolateWithFirstEntries(String node) {
         awaitingEntries.add(node);
     }
@@ -66,6 +67,14 @@ final class Partition {
         try {
             AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(append);
             return request.getEntriesCount() > 0 && !request.hasPreviousLog();
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static boolean isTaken(byte[] reply) {
+        try {
+            return AppendEntriesReplyProto.parseFrom(reply).getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }
@@ -248,12 +257,19 @@ final class Partition {
                 if (message == PeerMessage.APPEND_ENTRIES && from.equals(lacking.get(self)) && hasEntries(body)) {
                     return CompletableFuture.failedFuture(new PeerException("withheld: node=" + self));
                 }
+                boolean isUnsure = message == PeerMessage.APPEND_ENTRIES && unsure.contains(self);
+                byte[] passed = isUnsure ? asToNewNode(body) : body;
                 if (message == PeerMessage.APPEND_ENTRIES && awaitingEntries.contains(self) && hasFirstEntries(body)) {
                     awaitingEntries.remove(self);
                     isolate(self);
+                    return receiver.onAsk(from, message, passed).whenComplete((reply, failure) -> {
+                        if (failure != null || !isTaken(reply)) { // it would stay cut off without them
+                            awaitingEntries.add(self);
+                            heal(self);
+                        }
+                    });
                 }
-                boolean isUnsure = message == PeerMessage.APPEND_ENTRIES && unsure.contains(self);
-                return receiver.onAsk(from, message, isUnsure ? asToNewNode(body) : body);
+                return receiver.onAsk(from, message, passed);
             }
 
             @Override
