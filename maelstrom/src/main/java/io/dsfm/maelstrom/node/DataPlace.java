@@ -1,18 +1,15 @@
 package io.dsfm.maelstrom.node;
 
+import io.dsfm.ratis.config.FileTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +76,7 @@ record DataPlace(Path folder, boolean isTemporary) {
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(temporaryFolder, TEMPORARY + "*")) {
             for (Path folder : folders) {
                 if (isAbandoned(folder)) {
-                    remove(folder);
+                    FileTree.delete(folder);
                 }
             }
         } catch (IOException e) {
@@ -107,26 +104,7 @@ record DataPlace(Path folder, boolean isTemporary) {
     /** Removes it if it is temporary. */
     void leave() throws IOException {
         if (isTemporary) {
-            remove(folder);
+            FileTree.delete(folder);
         }
-    }
-
-    private static void remove(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        Files.walkFileTree(folder, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.deleteIfExists(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path visited, @Nullable IOException failure) throws IOException {
-                Files.deleteIfExists(visited);
-                return FileVisitResult.CONTINUE;
-            }
-        });
     }
 }

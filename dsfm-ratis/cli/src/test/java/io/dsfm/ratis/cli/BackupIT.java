@@ -9,6 +9,7 @@ import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import java.io.File;
@@ -18,11 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -159,9 +158,7 @@ final class BackupIT {
         assertThat(exitCode(restore)).as(errors(restore)).isZero();
         assertThat(new String(restore.getInputStream().readAllBytes(), UTF_8))
                 .contains("has the state of group local: sequence=" + INPUTS / 2);
-        try (Stream<Path> files = Files.walk(before.resolveSibling("again"))) {
-            files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
-        }
+        FileTree.delete(before.resolveSibling("again"));
     }
 
     private void tellsThatNobodyReadsIt(String config) throws Exception {

@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The data directory of a node that has none yet, while it is filled from a backup. Until {@link #finish} no node starts with it,
@@ -108,14 +106,7 @@ public final class RestoredDirectory implements AutoCloseable {
 
     private static void clear(Path directory) throws IOException {
         for (String part : PARTS) {
-            Path path = directory.resolve(part);
-            if (Files.exists(path)) {
-                try (Stream<Path> tree = Files.walk(path)) {
-                    for (Path file : tree.sorted(Comparator.reverseOrder()).toList()) {
-                        Files.delete(file);
-                    }
-                }
-            }
+            FileTree.delete(directory.resolve(part));
         }
         Files.deleteIfExists(directory.resolve(UNFINISHED)); // last, so that the rest is not taken for a node's
     }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cluster;
 
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
@@ -21,7 +22,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * A group of node processes on the loopback interface, each a JVM of its own with this process's class path. The nodes
@@ -330,10 +330,8 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     static void delete(Path directory) {
-        try (Stream<Path> paths = Files.walk(directory)) {
-            for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
+        try {
+            FileTree.delete(directory);
         } catch (IOException e) {
             throw new ClusterException("a node's directory cannot be deleted: directory=" + directory, e);
         }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.warmup;
 import io.dsfm.ratis.child.JvmFlags;
 import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.config.DurationText;
+import io.dsfm.ratis.config.FileTree;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -215,7 +216,7 @@ public final class ClassArchive {
             } finally {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly().waitFor();
-                Scratch.remove(Scratch.of(process.toHandle()));
+                FileTree.delete(Scratch.of(process.toHandle()));
             }
             if (process.exitValue() != 0 || !Files.isRegularFile(fresh)) {
                 throw new IOException("the JVM that was to make it ended with exit status " + process.exitValue()

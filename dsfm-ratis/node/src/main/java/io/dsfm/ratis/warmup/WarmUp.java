@@ -6,6 +6,7 @@ import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.DsfmNode;
@@ -140,7 +141,7 @@ public final class WarmUp {
     private int run() throws InterruptedException {
         int rounds = 0;
         try {
-            Scratch.remove(directory);
+            FileTree.delete(directory);
             Files.createDirectories(directory);
             rounds = practise();
         } catch (IOException
@@ -175,7 +176,7 @@ public final class WarmUp {
             throw e;
         } finally {
             try {
-                Scratch.remove(directory);
+                FileTree.delete(directory);
             } catch (IOException e) {
                 LOG.warn("a scratch directory was not removed: directory={}, {}", directory, e.toString());
             }

@@ -9,6 +9,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.DataIdentity;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
-import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -191,7 +191,7 @@ final class ActivateTest extends VersionedGroup {
             pay(client, 10);
             String away = group.othersThan(group.awaitLeader()).get(0);
             group.stop(away);
-            FileUtils.deleteFully(directory.resolve(away));
+            FileTree.delete(directory.resolve(away));
             InstanceProfile next = PRESENT.from(directory.resolve("ledger-2.jar"));
 
             group.configure(config -> config.withInstances(List.of(next))).start(away);
@@ -217,7 +217,7 @@ final class ActivateTest extends VersionedGroup {
             activate(group, 2);
             String away = group.othersThan(group.awaitLeader()).get(0);
             group.stop(away);
-            FileUtils.deleteFully(directory.resolve(away));
+            FileTree.delete(directory.resolve(away));
             String severalSegments = "pay " + "much ".repeat(180);
             for (int i = 0; i < 200; i++) {
                 client.submit(input(severalSegments)).get(30, TimeUnit.SECONDS);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.log.RatisMembers;
@@ -159,7 +160,7 @@ final class AddedAgainTest {
         group.change(MemberAction.REMOVE_MEMBER, member);
         group.node(member).awaitTermination();
         group.stop(member);
-        EmptiedNodeTest.delete(directory.resolve(member));
+        FileTree.delete(directory.resolve(member));
         group.joinAgain(member);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Release;
@@ -126,7 +127,7 @@ final class ConfiguredMembersTest {
             List.of("n1", "n2", "n3").forEach(group::stop);
 
             for (String node : List.of("n2", "n3")) {
-                EmptiedNodeTest.delete(directory.resolve(node));
+                FileTree.delete(directory.resolve(node));
                 group.start(node, group.config(node).withMembers(configured));
             }
 

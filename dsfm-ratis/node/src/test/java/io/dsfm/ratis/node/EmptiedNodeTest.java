@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -159,7 +159,7 @@ final class EmptiedNodeTest {
                 submit(client, 5);
             }
             group.stop("n1");
-            delete(directory.resolve("n1").resolve("raft"));
+            FileTree.delete(directory.resolve("n1").resolve("raft"));
 
             assertThatThrownBy(() -> group.start("n1"))
                     .isInstanceOf(DamagedDataException.class)
@@ -231,15 +231,7 @@ final class EmptiedNodeTest {
     }
 
     private void empty(String node) throws IOException {
-        delete(directory.resolve(node));
-    }
-
-    static void delete(Path path) throws IOException {
-        try (Stream<Path> tree = Files.walk(path)) {
-            for (Path file : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        FileTree.delete(directory.resolve(node));
     }
 
     private static void submit(GroupClient client, int count) throws Exception {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
@@ -343,7 +344,7 @@ final class MemberChangesTest {
             group.change(MemberAction.REMOVE_MEMBER, former);
             group.node(former).awaitTermination();
             group.stop(former);
-            EmptiedNodeTest.delete(directory.resolve(former));
+            FileTree.delete(directory.resolve(former));
 
             group.joinAgain(former);
             group.change(MemberAction.ADD_MEMBER, former);
@@ -408,7 +409,7 @@ final class MemberChangesTest {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
             String member = group.othersThan(group.awaitLeader()).get(0);
             group.stop(member);
-            EmptiedNodeTest.delete(directory.resolve(member));
+            FileTree.delete(directory.resolve(member));
 
             assertThatThrownBy(group.joinAgain(member)::awaitTermination)
                     .hasMessageContaining("start it without '--join' to get them again");

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.proto.MemberAction;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -91,7 +92,7 @@ final class ObserverTest {
             client.submit(input("1")).get(30, TimeUnit.SECONDS);
             group.stop("n3");
             client.submit(input("2")).get(30, TimeUnit.SECONDS);
-            EmptiedNodeTest.delete(directory.resolve("n3"));
+            FileTree.delete(directory.resolve("n3"));
             group.start("n3");
             client.submit(input("3")).get(30, TimeUnit.SECONDS);
             assertThat(group.digestsAt(3)).as("it has got everything anew").hasSize(3);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
@@ -86,7 +87,7 @@ final class RecoveryTest {
         String victim = follower();
         submit(3_000, 10);
         group.stop(victim);
-        deleteRecursively(directory.resolve(victim));
+        FileTree.delete(directory.resolve(victim));
         submit(3_000, 10);
         snapshotAll();
         snapshotAll();
@@ -126,7 +127,7 @@ final class RecoveryTest {
         String victim = follower();
         group.stop(victim);
         submit(3_000, 10);
-        deleteRecursively(directory.resolve(victim));
+        FileTree.delete(directory.resolve(victim));
         snapshotAll();
         snapshotAll();
         group.loseAnswerToSnapshot();
@@ -152,7 +153,7 @@ final class RecoveryTest {
                 Stream.of("n1", "n2", "n3").filter(node -> !node.equals(leader)).toList();
         for (String wiped : others) {
             group.stop(wiped);
-            deleteRecursively(directory.resolve(wiped));
+            FileTree.delete(directory.resolve(wiped));
             group.start(wiped);
             assertThat(group.digestsAt(3_000))
                     .containsOnly(group.digestsAt(3_000).get(0));
@@ -349,13 +350,5 @@ final class RecoveryTest {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length / 3] ^= 0x10;
         Files.write(file, bytes);
-    }
-
-    private static void deleteRecursively(Path root) throws IOException {
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path path : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
-            }
-        }
     }
 }

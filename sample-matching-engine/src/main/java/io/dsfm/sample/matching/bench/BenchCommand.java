@@ -14,6 +14,7 @@ import io.dsfm.ratis.bench.Subject;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cluster.ClusterException;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.SizeText;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import java.io.IOException;
@@ -240,32 +241,32 @@ final class BenchCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
-        Workplace workplace = Workplace.open();
+        // for the servers' files; it stays to be looked into if a run fails
+        Path workplace = Files.createTempDirectory("dsfm-bench-");
         try {
             List<BenchReport> results = new ArrayList<>();
             for (BenchOptions options : runs) {
                 tell("run " + (results.size() + 1) + " of " + runs.size());
-                Path directory = workplace.directory().resolve("run-" + (results.size() + 1));
+                Path directory = workplace.resolve("run-" + (results.size() + 1));
                 BenchReport result =
                         Bench.run(options, client -> flow(options.subject(), client), directory, this::tell);
                 results.add(result);
-                Workplace.discard(directory);
+                FileTree.delete(directory); // at once: long inputs fill disks
                 print(result.text());
                 write(results);
             }
             if (results.size() > 1) {
                 print(BenchReport.summary(results));
             }
-            workplace.discard();
+            FileTree.delete(workplace);
             return ExitCode.OK.code();
         } catch (BenchException | ClusterException e) {
-            throw new CommandException(
-                    ExitCode.FAILED, e.getMessage() + "\nkept for inspection: " + workplace.directory(), e);
+            throw new CommandException(ExitCode.FAILED, e.getMessage() + "\nkept for inspection: " + workplace, e);
         } catch (InterruptedException e) {
-            workplace.discard();
+            FileTree.delete(workplace);
             throw new CommandException(ExitCode.FAILED, "interrupted; what was measured before is reported", e);
         } catch (RuntimeException e) {
-            workplace.discard(); // such as when nobody reads the output any more
+            FileTree.delete(workplace); // such as when nobody reads the output any more
             throw e;
         }
     }

@@ -1,9 +1,9 @@
 package io.dsfm.sample.matching.demo;
 
+import io.dsfm.ratis.config.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +46,7 @@ final class Workplace {
     /** Lets it go, unless it was asked for. */
     void discard() throws IOException {
         if (temporary) {
-            try (Stream<Path> paths = Files.walk(directory)) {
-                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.delete(path);
-                }
-            }
+            FileTree.delete(directory);
         }
     }
 

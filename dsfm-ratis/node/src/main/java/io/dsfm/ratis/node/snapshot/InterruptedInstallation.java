@@ -1,13 +1,12 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.config.FileTree;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +30,7 @@ final class InterruptedInstallation {
                             "the installation of a snapshot was interrupted, the one before is put back: {}", leftover);
                     moveContents(leftover, directory);
                 }
-                deleteRecursively(leftover);
+                FileTree.delete(leftover);
             }
         }
     }
@@ -46,14 +45,6 @@ final class InterruptedInstallation {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(from)) {
             for (Path file : files) {
                 Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
-    }
-
-    static void deleteRecursively(Path directory) throws IOException {
-        try (Stream<Path> tree = Files.walk(directory)) {
-            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(path);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Versions;
@@ -97,7 +98,7 @@ public final class SnapshotStore implements StateMachineStorage {
         try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(aside(), prefix + "*")) {
             for (Path leftover : leftovers) {
                 if (!kept.contains(String.valueOf(leftover.getFileName()))) {
-                    InterruptedInstallation.deleteRecursively(leftover);
+                    FileTree.delete(leftover);
                 }
             }
         }
