@@ -1,6 +1,7 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DataDirectory;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.ListenCheck;
@@ -15,8 +16,6 @@ import io.dsfm.ratis.tls.NodeTls;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CountDownLatch;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -75,54 +74,44 @@ final class NodeCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         NodeConfig config = NodeConfigReader.read(configFile);
         StateMachineCatalog catalog = StateMachineCatalog.load();
-        VariantCheck.Chosen chosen = VariantCheck.choose(config, configFile.toString(), catalog.providers());
-        NodeTls tls = NodeTls.load(config, configFile.toString());
-        // before the warm-up, so that a mistake is reported at once
-        ProcessorCheck.check(config);
-        ListenCheck.check(config);
-        DataDirectory.check(config, chosen.version(config));
-
-        PrintWriter err = spec.commandLine().getErr();
-        if (!startsCold) {
-            prepare(config, tls, err);
-        }
-        DsfmNode node = joins ? DsfmNode.join(config, catalog) : DsfmNode.start(config, catalog);
+        StoppableStart start = new StoppableStart();
+        DsfmNode node = null;
         long patienceMillis = 0; // as long as it takes
-        try (NodeShutdown shutdown =
-                NodeShutdown.install(node, config.timeouts().shutdown(), err)) {
+        try (NodeShutdown shutdown = NodeShutdown.install(
+                start::stop, config.timeouts().shutdown(), spec.commandLine().getErr())) {
+            node = start.run(
+                    () -> prepare(config, catalog),
+                    () -> joins ? DsfmNode.join(config, catalog) : DsfmNode.start(config, catalog));
+            shutdown.endOnUncaught();
             tell("node " + config.node() + " of group " + config.group() + " serves clients at "
                     + config.self().clientAddress());
             HostPort http = config.self().httpAddress();
             if (http != null) {
-                tell("the group's live page is " + (tls == null ? "http://" : "https://") + http + "/");
+                tell("the group's live page is " + (config.tls() == null ? "http://" : "https://") + http + "/");
             }
             node.awaitTermination();
         } catch (NodeFailedException e) {
             patienceMillis = FAILED_MILLIS;
             throw e;
         } finally {
-            close(node, patienceMillis);
+            if (node != null) {
+                close(node, patienceMillis);
+            }
         }
         return ExitCode.OK.code();
     }
 
-    /** A signal interrupts it, and the process ends in order once the scratch files are gone. */
-    private void prepare(NodeConfig config, @Nullable NodeTls tls, PrintWriter err)
-            throws ConfigException, InterruptedException {
-        Thread main = Thread.currentThread();
-        CountDownLatch ended = new CountDownLatch(1);
-        AutoCloseable preparation = () -> {
-            main.interrupt();
-            ended.await();
-        };
-        try (NodeShutdown shutdown =
-                NodeShutdown.onSignal(preparation, config.timeouts().shutdown(), err)) {
-            try {
-                NodePreparation.prepare(configFile, tls != null);
-                NodePreparation.run(config, tls);
-            } finally {
-                ended.countDown();
-            }
+    private void prepare(NodeConfig config, StateMachineCatalog catalog)
+            throws ConfigException, DamagedDataException, InterruptedException {
+        VariantCheck.Chosen chosen = VariantCheck.choose(config, configFile.toString(), catalog.providers());
+        NodeTls tls = NodeTls.load(config, configFile.toString());
+        // before the warm-up, so that a mistake is reported at once
+        ProcessorCheck.check(config);
+        ListenCheck.check(config);
+        DataDirectory.check(config, chosen.version(config));
+        if (!startsCold) {
+            NodePreparation.prepare(configFile, tls != null);
+            NodePreparation.run(config, tls);
         }
     }
 

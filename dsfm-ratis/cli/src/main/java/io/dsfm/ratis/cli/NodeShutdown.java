@@ -27,18 +27,16 @@ final class NodeShutdown implements AutoCloseable {
         this.err = err;
     }
 
-    /** Installs this object, which also ends the process when a thread fails with an uncaught exception. */
+    /** Installs this object for signals. */
     static NodeShutdown install(AutoCloseable node, Duration bound, PrintWriter err) {
-        NodeShutdown shutdown = onSignal(node, bound, err);
-        Thread.setDefaultUncaughtExceptionHandler(shutdown::onUncaught);
-        return shutdown;
-    }
-
-    /** Installs it for signals alone. */
-    static NodeShutdown onSignal(AutoCloseable node, Duration bound, PrintWriter err) {
         NodeShutdown shutdown = new NodeShutdown(node, bound, err);
         Runtime.getRuntime().addShutdownHook(shutdown.hook);
         return shutdown;
+    }
+
+    /** From now on it also ends the process when a thread fails with an uncaught exception. */
+    void endOnUncaught() {
+        Thread.setDefaultUncaughtExceptionHandler(this::onUncaught);
     }
 
     /** Removes this object, since the node has ended by itself and the command decides on the exit code. */

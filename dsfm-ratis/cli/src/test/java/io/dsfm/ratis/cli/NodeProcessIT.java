@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,20 @@ final class NodeProcessIT {
         node.destroy();
         assertThat(exitCode(node)).isZero();
         assertThat(errors(node)).doesNotContain("Exception");
+    }
+
+    @Test
+    void endsInOrderWhenItIsToldToWhileItOpensItsData() throws Exception {
+        Process stopped = startNode();
+        while (stopped.isAlive() && !Files.exists(folder.resolve("data"))) {
+            stopped.waitFor(5, TimeUnit.MILLISECONDS);
+        }
+        stopped.destroy();
+
+        assertThat(exitCode(stopped)).as(errors(stopped)).isZero();
+        assertThat(errors(stopped)).contains("node stopped").doesNotContain("Exception", "ERROR");
+        firstLine(startNode());
+        assertThat(output("submit", "hello")).isEqualTo("1\thello");
     }
 
     @Test

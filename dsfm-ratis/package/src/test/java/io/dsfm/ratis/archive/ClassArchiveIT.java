@@ -139,7 +139,7 @@ final class ClassArchiveIT {
 
     @ParameterizedTest
     @ValueSource(strings = {MAKING, WARMING})
-    void aNodeThatIsStoppedBeforeItIsUpEndsInOrderAndLeavesNothingBehind(String step) throws Exception {
+    void aNodeThatIsStoppedWhileItPreparesEndsInOrderAndLeavesNothingBehind(String step) throws Exception {
         Path own = Files.createTempDirectory(elsewhere, "stopped");
         Path temporary = Files.createDirectory(own.resolve("tmp"));
         Map<String, String> environment = Map.of(
