@@ -366,6 +366,12 @@ final class DemoCommand implements Callable<Integer> {
         write(result);
         PrintWriter out = Terminal.output();
         out.print(TerminalReport.format(result, style));
+        if (report != null) {
+            out.println("the report as JSON: " + report.toAbsolutePath());
+        }
+        if (html != null) {
+            out.println("the report as a page: " + html.toAbsolutePath());
+        }
         out.flush();
     }
 

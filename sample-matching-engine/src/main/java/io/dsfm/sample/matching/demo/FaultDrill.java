@@ -69,6 +69,10 @@ final class FaultDrill {
             runs.progress()
                     .event("order " + places.place(i) + " " + faults.get(i).effect() + ": " + text(faults.get(i)));
         }
+        runs.progress()
+                .event(
+                        "each node runs tree, ladder and faulty, the last in a JVM of its own (serial collector, 96 MB)");
+        runs.progress().event("a result leaves when two of the three agree: arbiter.policy is " + TWO_AGREE.policy());
         List<InstanceProfile> instances = List.of(
                 InstanceProfile.of("tree"),
                 InstanceProfile.of("ladder"),

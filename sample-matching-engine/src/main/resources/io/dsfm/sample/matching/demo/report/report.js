@@ -72,7 +72,7 @@
   });
 
   const right = ["", "", "number", "number", "number"];
-  row(byId("faults"), ["signal", "primary", "at", "takeover", "whole again after"], "th", right);
+  row(byId("faults"), ["signal", "leader", "at", "takeover", "whole again after"], "th", right);
   report.faults.forEach(fault => row(byId("faults"), [fault.signal, fault.node, number(fault.atSeconds, 2) + " s",
     number(fault.takeoverMillis, 1) + " ms", number(fault.recoveryMillis / 1e3, 1) + " s"], "td", right));
 
