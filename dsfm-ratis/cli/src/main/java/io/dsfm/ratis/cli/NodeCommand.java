@@ -10,6 +10,7 @@ import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.NodeFailedException;
+import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.ProcessorCheck;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.tls.NodeTls;
@@ -73,15 +74,12 @@ final class NodeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         NodeConfig config = NodeConfigReader.read(configFile);
-        StateMachineCatalog catalog = StateMachineCatalog.load();
         StoppableStart start = new StoppableStart();
         DsfmNode node = null;
         long patienceMillis = 0; // as long as it takes
         try (NodeShutdown shutdown = NodeShutdown.install(
                 start::stop, config.timeouts().shutdown(), spec.commandLine().getErr())) {
-            node = start.run(
-                    () -> prepare(config, catalog),
-                    () -> joins ? DsfmNode.join(config, catalog) : DsfmNode.start(config, catalog));
+            node = start.run(() -> prepare(config));
             shutdown.endOnUncaught();
             tell("node " + config.node() + " of group " + config.group() + " serves clients at "
                     + config.self().clientAddress());
@@ -101,8 +99,10 @@ final class NodeCommand implements Callable<Integer> {
         return ExitCode.OK.code();
     }
 
-    private void prepare(NodeConfig config, StateMachineCatalog catalog)
-            throws ConfigException, DamagedDataException, InterruptedException {
+    /** Checks what can be checked and warms up; gives what starts the node. */
+    private Callable<DsfmNode> prepare(NodeConfig config)
+            throws ConfigException, DamagedDataException, NodeStartException, InterruptedException {
+        StateMachineCatalog catalog = StateMachineCatalog.load();
         VariantCheck.Chosen chosen = VariantCheck.choose(config, configFile.toString(), catalog.providers());
         NodeTls tls = NodeTls.load(config, configFile.toString());
         // before the warm-up, so that a mistake is reported at once
@@ -113,6 +113,7 @@ final class NodeCommand implements Callable<Integer> {
             NodePreparation.prepare(configFile, tls != null);
             NodePreparation.run(config, tls);
         }
+        return () -> joins ? DsfmNode.join(config, catalog) : DsfmNode.start(config, catalog);
     }
 
     /** The process ends when this returns, whether the node has come to its end or not. */

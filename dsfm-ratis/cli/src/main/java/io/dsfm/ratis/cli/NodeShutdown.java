@@ -1,5 +1,8 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.node.NodeStartException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -78,6 +81,8 @@ final class NodeShutdown implements AutoCloseable {
     private void closeNode(CountDownLatch closed) {
         try {
             node.close();
+        } catch (ConfigException | DamagedDataException | NodeStartException e) {
+            end(FailureReport.exitCode(e), String.valueOf(e.getMessage())); // of a start that was under way
         } catch (Exception e) {
             end(ExitCode.FAILED, "the node did not stop in order: " + e);
         }

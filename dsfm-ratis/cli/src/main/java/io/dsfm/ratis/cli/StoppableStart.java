@@ -15,8 +15,9 @@ final class StoppableStart {
 
     /** Work that leaves nothing behind when it ends, also by an interrupt. */
     @FunctionalInterface
-    interface Preparation {
-        void run() throws Exception;
+    interface Preparation<N> {
+        /** Gives what starts the node. */
+        Callable<N> run() throws Exception;
     }
 
     private final Thread starter = Thread.currentThread();
@@ -31,9 +32,10 @@ final class StoppableStart {
      *
      * @throws InterruptedException if it was stopped meanwhile; {@link #stop} closes the node then
      */
-    <N extends AutoCloseable> N run(Preparation preparation, Callable<N> start) throws Exception {
+    <N extends AutoCloseable> N run(Preparation<N> preparation) throws Exception {
+        Callable<N> start;
         try {
-            preparation.run();
+            start = preparation.run();
             endPreparation();
         } catch (Exception | Error e) {
             outcome.complete(null);

@@ -37,16 +37,17 @@ final class StoppableStartTest {
 
     @Test
     void interruptsThePreparationAndWaitsUntilItHasTidiedUp() throws Exception {
-        StoppableStart.Preparation endless = () -> {
+        StoppableStart.Preparation<AutoCloseable> endless = () -> {
             try {
                 beginStop();
                 new CountDownLatch(1).await();
+                return this::open;
             } finally {
                 steps.add("tidied");
             }
         };
 
-        assertThatThrownBy(() -> start.run(endless, this::open)).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> start.run(endless)).isInstanceOf(InterruptedException.class);
 
         stop.get();
         assertThat(steps).containsExactly("tidied", "stopped");
@@ -54,7 +55,12 @@ final class StoppableStartTest {
 
     @Test
     void opensNothingAfterAPreparationThatMissedTheInterrupt() throws Exception {
-        assertThatThrownBy(() -> start.run(this::beginStop, this::open)).isInstanceOf(InterruptedException.class);
+        StoppableStart.Preparation<AutoCloseable> deaf = () -> {
+            beginStop();
+            return this::open;
+        };
+
+        assertThatThrownBy(() -> start.run(deaf)).isInstanceOf(InterruptedException.class);
 
         Thread.interrupted();
         stop.get();
@@ -63,7 +69,7 @@ final class StoppableStartTest {
 
     @Test
     void letsANodeOpenItsDataUndisturbedAndThenClosesIt() throws Exception {
-        assertThatThrownBy(() -> start.run(() -> {}, () -> {
+        assertThatThrownBy(() -> start.run(() -> () -> {
                     beginStop();
                     return open();
                 }))
@@ -77,7 +83,7 @@ final class StoppableStartTest {
     void tellsOfAStartThatFailsMeanwhile() {
         IOException damage = new IOException("damaged");
 
-        assertThatThrownBy(() -> start.run(() -> {}, () -> {
+        assertThatThrownBy(() -> start.run(() -> () -> {
                     beginStop();
                     throw damage;
                 }))
@@ -88,7 +94,7 @@ final class StoppableStartTest {
 
     @Test
     void closesANodeThatIsUp() throws Exception {
-        start.run(() -> {}, this::open);
+        start.run(() -> this::open);
 
         start.stop();
 
