@@ -86,7 +86,10 @@ final class FaultDrill {
                     long startNanos = System.nanoTime();
                     return InstanceWatch.start(cluster, places, event -> {
                         events.add(String.format(
-                                Locale.ROOT, "%.1f s: %s", (System.nanoTime() - startNanos) / 1e9, event));
+                                Locale.ROOT,
+                                "%.1f s into the load: %s",
+                                (System.nanoTime() - startNanos) / 1e9,
+                                event));
                         told.accept(event);
                     });
                 },

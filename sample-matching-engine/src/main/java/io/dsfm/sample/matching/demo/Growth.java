@@ -132,7 +132,8 @@ final class Growth implements Scene.Happening {
 
     private void tell(String event) {
         told.accept(event);
-        events.add(String.format(Locale.ROOT, "%.1f s: %s", (System.nanoTime() - startNanos) / 1e9, event));
+        events.add(
+                String.format(Locale.ROOT, "%.1f s into the load: %s", (System.nanoTime() - startNanos) / 1e9, event));
     }
 
     /** What has happened so far, in words. */

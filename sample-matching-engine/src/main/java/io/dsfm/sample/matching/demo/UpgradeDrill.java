@@ -114,7 +114,8 @@ final class UpgradeDrill implements Scene.Happening {
     }
 
     private void tell(String event) {
-        events.add(String.format(Locale.ROOT, "%.1f s: %s", (System.nanoTime() - startNanos) / 1e9, event));
+        events.add(
+                String.format(Locale.ROOT, "%.1f s into the load: %s", (System.nanoTime() - startNanos) / 1e9, event));
         told.accept(event);
     }
 

@@ -195,7 +195,7 @@ public final class TerminalReport {
 
     private void end() {
         if (!report.events().isEmpty()) {
-            title("Events, with times from the start of the load");
+            title("Events");
             report.events().forEach(text -> add("  - " + text));
         }
         if (!report.deaths().isEmpty() || !report.findings().isEmpty()) {
