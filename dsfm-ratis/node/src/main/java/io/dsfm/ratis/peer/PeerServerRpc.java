@@ -28,6 +28,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -64,6 +65,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     private static final long RESTART_MILLIS = 100;
 
     private final PeerRpcType type;
+    private final RaftServer server;
     private final PeerNetwork network;
     private final ElectionGuard guard;
     private final LeaderLease lease;
@@ -82,6 +84,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     PeerServerRpc(PeerRpcType type, RaftServer server, PeerWiring wiring) {
         this.type = type;
+        this.server = server;
         this.network = wiring.network();
         this.guard = wiring.guard();
         this.lease = wiring.lease();
@@ -96,6 +99,9 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     @Override
     public void start() throws IOException {
+        for (RaftGroupId group : server.getGroupIds()) {
+            ListenerTimer.end(server.getDivision(group));
+        }
         network.start(adapter);
     }
 

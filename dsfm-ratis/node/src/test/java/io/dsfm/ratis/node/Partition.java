@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -30,10 +31,20 @@ final class Partition {
     private final Map<String, PeerNetwork> networks = new ConcurrentHashMap<>();
     private final Set<String> awaitingEntries = ConcurrentHashMap.newKeySet();
     private final Map<String, PeerMessage> planted = new ConcurrentHashMap<>();
+    private final Map<String, Around> surrounded = new ConcurrentHashMap<>();
     private final Set<String> unsure = ConcurrentHashMap.newKeySet();
     private final Set<String> earlier = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean losesAnswer = new AtomicBoolean();
     private final List<InstallSnapshotResult> installed = new CopyOnWriteArrayList<>();
+
+    /** What a test does around an append of entries, on the network's thread. */
+    interface Around {
+        CompletableFuture<byte[]> run(Supplier<CompletableFuture<byte[]>> append);
+    }
+
+    void surroundAppends(String node, Around around) {
+        surrounded.put(node, around);
+    }
 
     /** No entries of this leader reach the node, though all else does. */
     void withhold(String leader, String node) {
@@ -269,7 +280,10 @@ final class Partition {
                         }
                     });
                 }
-                return receiver.onAsk(from, message, passed);
+                Around around = surrounded.get(self);
+                return around != null && message == PeerMessage.APPEND_ENTRIES && hasEntries(body)
+                        ? around.run(() -> receiver.onAsk(from, message, passed))
+                        : receiver.onAsk(from, message, passed);
             }
 
             @Override

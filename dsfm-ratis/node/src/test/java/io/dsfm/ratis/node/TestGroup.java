@@ -322,6 +322,10 @@ final class TestGroup implements AutoCloseable {
         partition.isolateWithFirstEntries(node);
     }
 
+    void surroundAppends(String node, Partition.Around around) {
+        partition.surroundAppends(node, around);
+    }
+
     /** No leader says to this node that it is a member, until {@link #welcome}. */
     void leaveUnsure(String node) {
         partition.leaveUnsure(node);

@@ -1,0 +1,50 @@
+package io.dsfm.ratis.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.peer.ListenerTimer;
+import io.dsfm.ratis.proto.MemberAction;
+import java.nio.file.Path;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The moment at which a node gets its vote. */
+@Tag("slow")
+@Timeout(120)
+final class PromotionTest {
+
+    @TempDir
+    private Path directory;
+
+    /** The entries that give it the vote are appended while its timer, if it has one, waits for the same lock. */
+    @Test
+    void aNodeGetsItsVoteThoughItsElectionTimerWakesMeanwhileAndThenHasATimer() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+            group.join("n4", "plain");
+            group.change(MemberAction.ADD_MEMBER, "n4");
+            RaftServer.Division division = group.node("n4").parts().log().division();
+            group.surroundAppends("n4", append -> {
+                synchronized (division) {
+                    TestGroup.eventually(
+                            "its timer waits", () -> !division.getInfo().isListener() || isTimerHeldUp(division));
+                    return append.get();
+                }
+            });
+
+            group.promote("n4");
+
+            TestGroup.eventually(
+                    "it follows with a timer", () -> division.getInfo().isFollower() && !isTimerHeldUp(division));
+            TestGroup.eventually("it leads", () -> group.transfers(group.awaitLeader(), "n4"));
+            assertThat(group.voters("n4")).hasSize(4);
+        }
+    }
+
+    /** Also if there is none. */
+    private static boolean isTimerHeldUp(RaftServer.Division division) {
+        return ListenerTimer.threads(division).stream().allMatch(timer -> timer.getState() == Thread.State.BLOCKED);
+    }
+}
