@@ -245,6 +245,11 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         listener.onFailed(what, cause);
     }
 
+    /** A member is in a later term: this node leads no longer, soon. */
+    void stepDown(RaftServer.Division leader, long term) {
+        adapter.stepDown(leader, term);
+    }
+
     LeaderLease lease() {
         return lease;
     }

@@ -303,6 +303,24 @@ final class PipelinedLogAppender extends LogAppenderBase {
         getLeaderState().onAppendEntriesReply(this, reply);
     }
 
+    /**
+     * Ratis ignores a later term of a member that was added under this leader without a vote. After an election that such a node has
+     * lost, it would refuse all entries for as long as this one leads.
+     */
+    @Override
+    public boolean onFollowerTerm(long term) {
+        if (super.onFollowerTerm(term)) {
+            return true;
+        }
+        boolean isLater = isRunning()
+                && term > getServer().getInfo().getCurrentTerm()
+                && isAmong(getServer().getRaftConf());
+        if (isLater) {
+            rpc.stepDown(getServer(), term);
+        }
+        return isLater;
+    }
+
     /** What has no answer may not have arrived. */
     private void onFailure() {
         FollowerInfo follower = getFollower();
@@ -398,10 +416,13 @@ final class PipelinedLogAppender extends LogAppenderBase {
 
     private boolean isMember() {
         RaftConfiguration members = getServer().getRaftConf();
-        return members.getPreviousPeers().isEmpty()
-                && Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                        .flatMap(role -> members.getCurrentPeers(role).stream())
-                        .anyMatch(peer -> peer.getId().equals(getFollowerId()));
+        return members.getPreviousPeers().isEmpty() && isAmong(members);
+    }
+
+    private boolean isAmong(RaftConfiguration members) {
+        return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                .flatMap(role -> members.getCurrentPeers(role).stream())
+                .anyMatch(peer -> peer.getId().equals(getFollowerId()));
     }
 
     /** Whether what a follower lacks is not for this thread to read: it may be one that serves everybody. */

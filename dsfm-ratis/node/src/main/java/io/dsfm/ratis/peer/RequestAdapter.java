@@ -15,6 +15,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -299,6 +300,31 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(0).setIndex(0))
                 .build();
         return VoteFields.withRefusedAt(server.requestVote(lacking), refusedAt);
+    }
+
+    /**
+     * Has a leader take a later term, on another thread. Ratis does so for any candidate; this one has an empty log, and gets no vote.
+     * If that fails, the member's next answer brings it here again.
+     */
+    void stepDown(RaftServer.Division leader, long term) {
+        RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(leader.getId().toByteString())
+                        .setReplyId(leader.getId().toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                leader.getMemberId().getGroupId())))
+                .setCandidateTerm(term)
+                .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(0).setIndex(0))
+                .build();
+        try {
+            CompletableFuture<byte[]> unused = call(
+                    votes,
+                    () -> leader.getInfo().getCurrentTerm() < term
+                            ? server.requestVote(request)
+                            : RequestVoteReplyProto.getDefaultInstance());
+        } catch (RejectedExecutionException e) {
+            // this node is being closed
+        }
     }
 
     private static boolean isBefore(TermIndexProto one, TermIndexProto other) {

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.peer.ListenerTimer;
 import io.dsfm.ratis.proto.MemberAction;
 import java.nio.file.Path;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The moment at which a node gets its vote. */
+/** A node that gets its vote, and what Ratis makes of it afterwards. */
 @Tag("slow")
 @Timeout(120)
 final class PromotionTest {
@@ -40,6 +41,24 @@ final class PromotionTest {
                     "it follows with a timer", () -> division.getInfo().isFollower() && !isTimerHeldUp(division));
             TestGroup.eventually("it leads", () -> group.transfers(group.awaitLeader(), "n4"));
             assertThat(group.voters("n4")).hasSize(4);
+        }
+    }
+
+    /** As after an election in which it reached nobody. */
+    @Test
+    void aPromotedNodeInALaterTermGetsEntriesAgain() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+            group.join("n4", "plain");
+            group.change(MemberAction.ADD_MEMBER, "n4");
+            group.promote("n4");
+            RatisLog log = group.node("n4").parts().log();
+            TestGroup.eventually("it follows", () -> log.division().getInfo().isFollower());
+
+            long later = log.term() + 5;
+            log.takeTerm(later);
+
+            TestGroup.eventually(
+                    "it has an entry of a later leader", () -> log.lastEntry().term() > later);
         }
     }
 
