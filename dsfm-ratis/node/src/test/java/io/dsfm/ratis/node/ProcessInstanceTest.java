@@ -164,7 +164,9 @@ final class ProcessInstanceTest {
                 submit(client, "without it", 500);
             }
 
-            assertThat(ProcessHandle.of(pid).filter(ProcessHandle::isAlive)).isEmpty();
+            eventually(
+                    "its process has ended",
+                    () -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
             assertThat(group.digestsAt(5_005))
                     .hasSize(2)
                     .containsOnly(group.digestsAt(5_005).get(0));
