@@ -1,0 +1,57 @@
+package io.dsfm.statemachine;
+
+import java.io.IOException;
+import java.io.OutputStream;
+
+/**
+ * An optional capability of a {@link StateMachine}: snapshots without a pause.
+ *
+ * <p>An instance executes nothing during {@link StateMachine#writeSnapshot}. With this capability, DSFM instead freezes
+ * a view of the state, and writes the view on another thread while the instance continues. Immutable data structures
+ * and copy-on-write both make that cheap:
+ *
+ * <pre>{@code
+ * public View freeze() {
+ *     Tree frozen = tree; // immutable: an input replaces the field, and never changes a node
+ *     return out -> write(frozen, out);
+ * }
+ * }</pre>
+ *
+ * <p>Threading: {@link #freeze} and {@link View#release} are called between inputs, on the same thread as the methods
+ * of {@link StateMachine}. Only {@link View#writeSnapshot} runs on another thread. It sees everything that happened
+ * before the freeze, and it has returned before the release. An instance has at most one view at a time.
+ *
+ * <p>Determinism: nodes freeze at different inputs, so these methods must not affect outputs, digests or snapshots.
+ *
+ * <p>Failure: if one of these methods throws, only that snapshot fails.
+ */
+public interface Freezable {
+
+    /**
+     * Freezes the current state. Results wait for this call, so its cost should not depend on the size of the state.
+     *
+     * @return a view that later inputs, rollbacks and restores do not change
+     */
+    View freeze();
+
+    /** The state as it was at a {@link #freeze}. */
+    @FunctionalInterface
+    interface View {
+
+        /**
+         * Writes the bytes that {@link StateMachine#writeSnapshot} would have written at the freeze. Called at most
+         * once, concurrently with the instance's other methods. It must not read anything that they modify.
+         *
+         * @param out a buffered stream; do not close it
+         * @throws IOException only if {@code out} throws it
+         */
+        void writeSnapshot(OutputStream out) throws IOException;
+
+        /**
+         * Ends the view, so that the instance can stop copying and free what it kept. Called exactly once, even if the
+         * view was never written, the write failed, or the instance has been replaced. Only an instance that hangs, or
+         * whose node is shutting down, may miss the call.
+         */
+        default void release() {}
+    }
+}
