@@ -8,6 +8,7 @@ import io.dsfm.demo.report.Progress;
 import io.dsfm.ratis.bench.BenchException;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.OutputFile;
 import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.config.NodeConfig.Release;
@@ -17,7 +18,6 @@ import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -284,8 +284,8 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private DemoOptions options(Set<String> knownVariants) {
-        ReportFiles.requireWritable("--report", report);
-        ReportFiles.requireWritable("--html", html);
+        OutputFile.requireWritable("--report", report);
+        OutputFile.requireWritable("--html", html);
         if (drill != null) {
             requireDrillOptions();
         }
@@ -365,11 +365,11 @@ final class DemoCommand implements Callable<Integer> {
         StringBuilder text = new StringBuilder(document.text(Terminal.coloured()));
         try {
             if (report != null) {
-                Files.writeString(report, ReportFiles.json(result));
+                OutputFile.write(report, ReportFiles.json(result));
                 text.append("JSON report: ").append(report.toAbsolutePath()).append('\n');
             }
             if (html != null) {
-                Files.writeString(html, document.html());
+                OutputFile.write(html, document.html());
                 text.append("HTML report: ").append(html.toAbsolutePath()).append('\n');
             }
         } catch (IOException e) {

@@ -61,19 +61,25 @@ final class BackupCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-        BackupSource source = source();
         if (file.equals(STANDARD_OUTPUT)) {
-            return writeOut(source);
+            return writeOut(source());
         }
-        try (OutputFile target = OutputFile.openPrivate(PathText.onCommandLine(file))) {
-            receive(source, target.out());
-            target.out().flush();
-            Findings findings = check(target.written());
-            target.finish();
-            report(findings);
-            return ExitCode.OK.code();
+        try {
+            OutputTarget target = OutputTarget.of(PathText.onCommandLine(file));
+            return target.isStandardOutput() ? writeOut(source()) : write(source(), target);
         } catch (IOException | InvalidPathException e) {
             throw new CommandException(ExitCode.FAILED, "the backup cannot be written: file=" + file + ", " + e, e);
+        }
+    }
+
+    private int write(BackupSource source, OutputTarget target) throws Exception {
+        try (OutputFile output = OutputFile.openPrivate(target)) {
+            receive(source, output.out());
+            output.out().flush();
+            Findings findings = check(output.temporary());
+            output.finish();
+            report(findings);
+            return ExitCode.OK.code();
         }
     }
 
@@ -132,9 +138,9 @@ final class BackupCommand extends GroupCommand {
         }
     }
 
-    /** Verifies the written file by reading it back. Returns null if it is not a regular file. */
-    private @Nullable Findings check(Path written) throws IOException, CommandException {
-        if (!Files.isRegularFile(written)) {
+    /** Verifies the written file by reading it back. Returns null if there is none, as for a pipe. */
+    private @Nullable Findings check(@Nullable Path written) throws IOException, CommandException {
+        if (written == null) {
             return null;
         }
         try (InputStream stream = new BufferedInputStream(Files.newInputStream(written))) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -15,68 +16,106 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An output file that is written under a temporary name and replaces any existing file only when complete. Pipes and
- * other special files are written directly.
+ * A file that a command writes. It is written under a temporary name and replaces an existing file only when complete.
+ * Symbolic links are followed, never replaced. Pipes, devices and file descriptors are written in place.
  *
  * <p>Threading: not thread-safe.
  */
-final class OutputFile implements AutoCloseable {
+public final class OutputFile implements AutoCloseable {
 
     private final Path file;
-    private final Path written;
+    private final @Nullable Path temporary;
     private final OutputStream out;
 
-    private OutputFile(Path file, boolean isPrivate) throws IOException {
-        this.file = file;
-        boolean isReplaceable = !Files.exists(file) || Files.isRegularFile(file);
-        if (isReplaceable) {
+    private OutputFile(OutputTarget target, boolean isPrivate) throws IOException {
+        file = target.path();
+        if (target.kind() == OutputTarget.Kind.FILE) {
             String mark = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-            written = file.resolveSibling(file.getFileName() + "." + mark + ".part");
-            Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
-            FileAttribute<?>[] attributes = isPrivate && isPosix
-                    ? new FileAttribute<?>[] {
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                    }
-                    : new FileAttribute<?>[0];
-            out = new BufferedOutputStream(
-                    Channels.newOutputStream(Files.newByteChannel(written, options, attributes)));
+            temporary = file.resolveSibling(file.getFileName() + "." + mark + ".part");
+            out = new BufferedOutputStream(create(temporary, isPrivate));
         } else {
-            written = file;
-            out = new BufferedOutputStream(Files.newOutputStream(file));
+            temporary = null;
+            out = new BufferedOutputStream(target.openInPlace());
         }
     }
 
+    private static OutputStream create(Path path, boolean isPrivate) throws IOException {
+        boolean isPosix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        FileAttribute<?>[] attributes = isPrivate && isPosix
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
+                }
+                : new FileAttribute<?>[0];
+        return Channels.newOutputStream(Files.newByteChannel(
+                path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes));
+    }
+
     /** Opens a file with the default permissions. */
-    static OutputFile open(Path file) throws IOException {
-        return new OutputFile(file, false);
+    static OutputFile open(OutputTarget target) throws IOException {
+        return new OutputFile(target, false);
     }
 
     /** Opens a file that only its owner can read. */
-    static OutputFile openPrivate(Path file) throws IOException {
-        return new OutputFile(file, true);
+    static OutputFile openPrivate(OutputTarget target) throws IOException {
+        return new OutputFile(target, true);
+    }
+
+    /** Writes a whole text file in UTF-8. */
+    public static void write(Path file, String text) throws IOException {
+        try (OutputFile output = open(OutputTarget.of(file))) {
+            output.out.write(text.getBytes(StandardCharsets.UTF_8));
+            output.finish();
+        }
+    }
+
+    /**
+     * Checks a path before a long run, so that a typo does not waste the run.
+     *
+     * @param file the value of the option, or null if it was not given
+     * @throws IllegalArgumentException if the file cannot be written
+     */
+    public static void requireWritable(String option, @Nullable Path file) {
+        if (file != null && !isWritable(file)) {
+            throw new IllegalArgumentException(
+                    "invalid value: " + option + "=" + file + ", accepted: a file in an existing, writable directory");
+        }
+    }
+
+    private static boolean isWritable(Path file) {
+        try {
+            OutputTarget target = OutputTarget.of(file);
+            return switch (target.kind()) {
+                case FILE -> Files.isWritable(target.path().getParent());
+                case STREAM -> Files.isWritable(target.path());
+                case STANDARD_OUTPUT -> true;
+            };
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     OutputStream out() {
         return out;
     }
 
-    /** Returns the path that is being written. */
-    Path written() {
-        return written;
+    /** Returns the temporary file, which can be read back, or null if the target is written in place. */
+    @Nullable
+    Path temporary() {
+        return temporary;
     }
 
     /** Fsyncs the file and moves it into place. */
     void finish() throws IOException {
         out.close();
-        if (!written.equals(file)) {
-            try (FileChannel channel = FileChannel.open(written, StandardOpenOption.WRITE)) {
+        if (temporary != null) {
+            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
-            Files.move(written, file, StandardCopyOption.REPLACE_EXISTING);
-            DurableFile.force(file.toAbsolutePath().getParent());
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.force(file.getParent());
         }
     }
 
@@ -86,8 +125,8 @@ final class OutputFile implements AutoCloseable {
         try {
             out.close(); // fails if the disk is full
         } finally {
-            if (!written.equals(file)) {
-                Files.deleteIfExists(written);
+            if (temporary != null) {
+                Files.deleteIfExists(temporary);
             }
         }
     }

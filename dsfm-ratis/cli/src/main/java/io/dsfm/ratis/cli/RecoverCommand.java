@@ -215,7 +215,14 @@ final class RecoverCommand extends DsfmCommand {
         boolean isMarked = false;
         try {
             Path path = PathText.onCommandLine(target);
-            try (OutputFile file = OutputFile.openPrivate(path)) {
+            OutputTarget resolved = OutputTarget.of(path);
+            if (resolved.isStandardOutput() || resolved.path().equals(Path.of("/dev/null"))) {
+                throw new CommandException(
+                        ExitCode.USAGE,
+                        "--accept-loss: found " + target
+                                + ", where the backup would be unusable; accepted: a file or a pipe other than standard output");
+            }
+            try (OutputFile file = OutputFile.openPrivate(resolved)) {
                 best.backUp(file.out());
                 file.out().flush(); // before marking, so that a full disk leaves nothing marked
                 isMarked = true;

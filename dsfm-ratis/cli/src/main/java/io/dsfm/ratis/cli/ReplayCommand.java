@@ -119,7 +119,9 @@ final class ReplayCommand extends DsfmCommand {
         ReplayRange range = range();
         NodeConfig config = source.configFile == null ? null : NodeConfigReader.read(source.configFile);
         Path directory = config == null ? source.directory : config.dataDirectory();
-        PrintWriter out = writesToStandardOutput() ? new PrintWriter(Writer.nullWriter()) : out();
+        OutputTarget target = results == null || results.equals("-") ? null : target(results);
+        boolean writesToStandardOutput = target == null ? results != null : target.isStandardOutput();
+        PrintWriter out = writesToStandardOutput ? new PrintWriter(Writer.nullWriter()) : out();
         PrintWriter err = err();
         try (StoredData data = StoredData.open(directory)) {
             int outputBytes =
@@ -136,7 +138,8 @@ final class ReplayCommand extends DsfmCommand {
             ReplayReport report = json
                     ? new ReplayJson(out, err)
                     : new ReplayText(out, err, data.identity(), chosen.get(0).textFormat(), System::nanoTime);
-            ReplayEnd end = run(listener -> new Replay(data, chosen, others, range, outputBytes, listener), report);
+            ReplayEnd end =
+                    run(listener -> new Replay(data, chosen, others, range, outputBytes, listener), report, target);
             report.onEnd(end);
             return (end.difference().isEmpty() ? ExitCode.OK : ExitCode.DIVERGENCE).code();
         } catch (UncheckedIOException e) {
@@ -150,36 +153,45 @@ final class ReplayCommand extends DsfmCommand {
         }
     }
 
-    private boolean writesToStandardOutput() {
-        return "-".equals(results);
-    }
-
     /**
      * Runs the replay and writes its results if requested. An existing file is replaced only if the replay succeeds.
      */
-    private ReplayEnd run(Function<ReplayReport, Replay> replay, ReplayReport report) throws Exception {
+    private ReplayEnd run(Function<ReplayReport, Replay> replay, ReplayReport report, @Nullable OutputTarget target)
+            throws Exception {
         if (results == null) {
             return replay.apply(report).run();
         }
-        if (writesToStandardOutput()) {
+        if (target == null) {
             OutputStream bytes = StandardOutput.bytes();
             ReplayEnd end = replay.apply(new ReplayResults(report, bytes)).run();
             bytes.flush();
             return end;
         }
-        try (OutputFile file = openResults(results)) {
+        try (OutputFile file = openResults(target)) {
             ReplayEnd end = replay.apply(new ReplayResults(report, file.out())).run();
             file.finish();
             return end;
         }
     }
 
-    private static OutputFile openResults(String file) throws CommandException {
+    private OutputTarget target(String file) throws CommandException {
         try {
-            return OutputFile.open(PathText.onCommandLine(file));
+            return OutputTarget.of(PathText.onCommandLine(file));
         } catch (IOException | InvalidPathException e) {
-            throw new CommandException(ExitCode.FAILED, "--results cannot be written: file=" + file + ", " + e, e);
+            throw unwritable(e);
         }
+    }
+
+    private OutputFile openResults(OutputTarget target) throws CommandException {
+        try {
+            return OutputFile.open(target);
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private CommandException unwritable(Exception e) {
+        return new CommandException(ExitCode.FAILED, "--results cannot be written: file=" + results + ", " + e, e);
     }
 
     private ReplayRange range() {

@@ -10,7 +10,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
-import java.nio.file.Files;
+import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -98,11 +98,14 @@ final class TailCommand extends GroupCommand {
                 .build();
         TailText lines = new TailText(format, text.json(), !text.json() && Ansi.AUTO.enabled());
         group.left(); // starts the deadline
-        try (ResultStream stream = ResultStream.open(options);
-                OutputStream bytes = raw == null
-                        ? OutputStream.nullOutputStream()
-                        : new BufferedOutputStream(Files.newOutputStream(raw))) {
-            return show(stream, lines, bytes).code();
+        try (ResultStream stream = ResultStream.open(options)) {
+            OutputTarget target = raw == null ? null : OutputTarget.of(raw);
+            PrintWriter out =
+                    target != null && target.isStandardOutput() ? new PrintWriter(Writer.nullWriter()) : out();
+            try (OutputStream bytes =
+                    target == null ? OutputStream.nullOutputStream() : new BufferedOutputStream(target.openInPlace())) {
+                return show(stream, lines, out, bytes).code();
+            }
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, "the results cannot be written: file=" + raw + ", " + e, e);
         } catch (StreamEndedException e) {
@@ -110,9 +113,8 @@ final class TailCommand extends GroupCommand {
         }
     }
 
-    private ExitCode show(ResultStream stream, TailText lines, OutputStream bytes)
+    private ExitCode show(ResultStream stream, TailText lines, PrintWriter out, OutputStream bytes)
             throws IOException, InterruptedException, CommandException {
-        PrintWriter out = out();
         long left = count == null ? Long.MAX_VALUE : count;
         try {
             while (left > 0) {

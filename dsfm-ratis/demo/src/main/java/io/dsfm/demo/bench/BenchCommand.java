@@ -14,10 +14,10 @@ import io.dsfm.ratis.bench.Schedule;
 import io.dsfm.ratis.bench.Subject;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.OutputFile;
 import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.SizeText;
-import io.dsfm.ratis.harness.report.ReportFiles;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -229,8 +229,8 @@ final class BenchCommand implements Callable<Integer> {
         List<BenchOptions> runs;
         try {
             runs = runs();
-            ReportFiles.requireWritable("--report", report);
-            ReportFiles.requireWritable("--html", html);
+            OutputFile.requireWritable("--report", report);
+            OutputFile.requireWritable("--html", html);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
@@ -280,10 +280,10 @@ final class BenchCommand implements Callable<Integer> {
     private void write(List<BenchReport> results) throws CommandException {
         try {
             if (report != null) {
-                Files.writeString(report, BenchReport.json(results));
+                OutputFile.write(report, BenchReport.json(results));
             }
             if (html != null) {
-                Files.writeString(html, BenchReport.html(results));
+                OutputFile.write(html, BenchReport.html(results));
             }
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, "cannot write the report: " + e, e);
