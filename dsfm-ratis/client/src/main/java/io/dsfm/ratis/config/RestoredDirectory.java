@@ -32,23 +32,18 @@ public final class RestoredDirectory implements AutoCloseable {
             DataIdentity.TEMP_FILE);
 
     private final NodeConfig config;
-    private final DataIdentity identity;
     private final FileChannel lock;
     private boolean isFinished;
 
-    private RestoredDirectory(NodeConfig config, DataIdentity identity, FileChannel lock) {
+    private RestoredDirectory(NodeConfig config, FileChannel lock) {
         this.config = config;
-        this.identity = identity;
         this.lock = lock;
     }
 
     /**
      * Starts a restore, creating the directory if necessary and removing the remains of an interrupted restore.
-     *
-     * @param specificationVersion the version of the application that the node runs, from 1
      */
-    public static RestoredDirectory begin(NodeConfig config, int specificationVersion)
-            throws ConfigException, DamagedDataException {
+    public static RestoredDirectory begin(NodeConfig config) throws ConfigException, DamagedDataException {
         Path path = config.dataDirectory();
         FileChannel lock = null;
         boolean isBegun = false;
@@ -66,7 +61,7 @@ public final class RestoredDirectory implements AutoCloseable {
             FileChannel.open(path.resolve(UNFINISHED), CREATE, WRITE).close();
             DurableFile.force(path);
             isBegun = true;
-            return new RestoredDirectory(config, DataDirectory.identity(config, specificationVersion), lock);
+            return new RestoredDirectory(config, lock);
         } catch (IOException e) {
             throw DataDirectory.unusable(config, e);
         } finally {
@@ -86,10 +81,14 @@ public final class RestoredDirectory implements AutoCloseable {
         return config.dataDirectory();
     }
 
-    /** Hands the directory over to the node. All restored files must already be fsynced. */
-    public void finish() throws IOException {
+    /**
+     * Hands the directory over to the node. All restored files must already be fsynced.
+     *
+     * @param specificationVersion the application version of the restored state
+     */
+    public void finish(int specificationVersion) throws IOException {
         DurableFile.force(path());
-        identity.write(path());
+        DataDirectory.identity(config, specificationVersion).write(path());
         isFinished = true;
         Files.delete(path().resolve(UNFINISHED));
     }

@@ -90,7 +90,7 @@ public final class Restore {
             throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
         }
         requireCompatible(backup.header().origin());
-        try (RestoredDirectory directory = RestoredDirectory.begin(config, provider.specificationVersion())) {
+        try (RestoredDirectory directory = RestoredDirectory.begin(config)) {
             BackupReplay replay = new BackupReplay(backup, provider, others, until);
             Replica replica;
             try {
@@ -107,7 +107,7 @@ public final class Restore {
             }
             long identity = identity(backup.header(), replica);
             write(directory.path(), replica, identity);
-            directory.finish();
+            directory.finish(replica.version());
             return new Restored(
                     backup.header().origin(),
                     replica.lastIndex(),
