@@ -47,6 +47,17 @@ class DemoFlowTest {
                 .hasMessageContaining("there is no such file");
     }
 
+    @Test
+    void aFileWithoutMessagesIsRefused() throws IOException {
+        for (String text : List.of("", "\ufeff", "\r\n \n", "Time,Type,OrderID,Size,Price,Direction\n")) {
+            Path file = Files.writeString(directory.resolve("A_message_1.csv"), text);
+
+            assertThatThrownBy(() -> DemoFlow.of(options(null, file)))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining(file + ": the file is empty");
+        }
+    }
+
     private static long count(DemoFlow flow) throws IOException {
         long count = 0;
         try (DemoFlow.OpenFlow open = flow.open()) {

@@ -94,6 +94,21 @@ final class RunScriptTest {
         return new Run(process.exitValue(), Files.readString(output));
     }
 
+    @Test
+    void aBuildByTheNodeScriptIsNotRepeated() throws Exception {
+        standIn("{:valid? true}", "exit 0");
+        Files.delete(module.resolve("target/maelstrom.built"));
+        program(module.resolve("dsfm-node"), Files.readString(Path.of("dsfm-node")));
+        program(home.resolve("tools/mvn"), "exit 1");
+        program(Files.createDirectories(home.resolve("home/.mvn")).resolve("build"), "exit 0");
+        ProcessBuilder build = new ProcessBuilder(module.resolve("dsfm-node").toString(), "--build");
+        build.environment().put("PATH", home.resolve("tools") + ":" + System.getenv("PATH"));
+        assertThat(build.start().waitFor()).isZero();
+
+        assertThat(run(here(), "echo").output()).doesNotContain("building");
+        assertThat(module.resolve("calls")).exists();
+    }
+
     private Map<String, String> here() {
         return Map.of("MAELSTROM_HOME", maelstrom.toString());
     }

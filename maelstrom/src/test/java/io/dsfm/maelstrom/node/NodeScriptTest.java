@@ -71,6 +71,13 @@ class NodeScriptTest {
     }
 
     @Test
+    void aLibraryThatCannotBeReadIsNamed() throws Exception {
+        Files.writeString(home.resolve("maelstrom/target/class-path"), home + ":" + home.resolve("gone.jar"));
+        assertThat(run("")).isEqualTo(2);
+        assertThat(home.resolve("output")).content().contains("gone.jar' is missing or cannot be read");
+    }
+
+    @Test
     void aJavaThatIsNotThereIsNamed() throws Exception {
         Files.delete(home.resolve("jdk/bin/java"));
         assertThat(run("")).isEqualTo(2);

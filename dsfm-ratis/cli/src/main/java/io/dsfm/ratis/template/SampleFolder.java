@@ -48,7 +48,8 @@ public record SampleFolder(Sample sample, String application, String packageName
             Path path = folder.resolve(file.getKey());
             Files.createDirectories(path.toAbsolutePath().getParent());
             Files.writeString(path, file.getValue(), StandardOpenOption.CREATE_NEW);
-            if (file.getKey().equals("dsfm") && !path.toFile().setExecutable(true)) {
+            // Executable for everyone, since a service usually runs as another user. The umask decides who can read it.
+            if (file.getKey().equals("dsfm") && !path.toFile().setExecutable(true, false)) {
                 throw new IOException("a file cannot be made executable: file=" + path);
             }
         }

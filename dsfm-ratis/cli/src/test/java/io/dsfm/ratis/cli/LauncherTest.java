@@ -163,6 +163,37 @@ final class LauncherTest {
     }
 
     @Test
+    void anotherUserRunsTheBuildOrLearnsWhatIsInTheWay() throws Exception {
+        assumeTrue(asAnotherUser(Map.of(), "true").exitCode == 0, "only root can become another user");
+        dsfm(Map.of(), "status");
+        Path jar = home.resolve(LIB).resolve("some.jar");
+        Path own = folder.resolve("own/app.jar");
+        write(jar, "");
+        write(own, "");
+        Map<String, String> environment = Map.of("DSFM_CLASSPATH", own.toString());
+        String[] status = {home.resolve("dsfm").toString(), "status"};
+        run(Map.of(), "chmod", "-R", "a+rX,go-w", folder.toString());
+        assertThat(asAnotherUser(environment, status).exitCode).isEqualTo(42);
+
+        for (Path hidden : List.of(jar, jar.getParent(), jar.getParent().getParent(), own, own.getParent())) {
+            run(Map.of(), "chmod", "go=", hidden.toString());
+            assertThat(asAnotherUser(environment, status).err).contains("'" + hidden + "' cannot be read by user");
+            run(Map.of(), "chmod", "a+rX", hidden.toString());
+        }
+
+        Files.setLastModifiedTime(
+                home.resolve("pom.xml"), FileTime.from(Instant.now().plusSeconds(60)));
+        assertThat(asAnotherUser(environment, status).err).contains("is not writable", "belongs to another user");
+    }
+
+    private Run asAnotherUser(Map<String, String> environment, String... command) throws Exception {
+        List<String> all =
+                new ArrayList<>(List.of("env", "setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
+        all.addAll(List.of(command));
+        return run(environment, all.toArray(String[]::new));
+    }
+
+    @Test
     void tellsThatTheBuildFailed() throws Exception {
         tool("mvn", "echo 'compile error'; exit 1");
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,8 @@ final class NewCommandTest {
                 .contains("pom.xml", "README.md", ".gitignore", "dsfm", "n1.yaml", "n2.yaml", "n3.yaml")
                 .anyMatch(name -> name.startsWith("src/main/java/org/acme/app/"))
                 .anyMatch(name -> name.startsWith("src/test/java/org/acme/app/"));
-        assertThat(folder.resolve("dsfm")).isExecutable();
+        assertThat(Files.getPosixFilePermissions(folder.resolve("dsfm")))
+                .contains(PosixFilePermission.OWNER_EXECUTE, PosixFilePermission.OTHERS_EXECUTE);
         for (String node : List.of("n1", "n2", "n3")) {
             NodeConfig config = NodeConfigReader.read(folder.resolve(node + ".yaml"));
             assertThat(config.node()).isEqualTo(node);

@@ -64,7 +64,9 @@ final class NodeProcessIT {
 
         node.destroy();
         assertThat(exitCode(node)).isZero();
-        assertThat(errors(node)).doesNotContain("Exception");
+        assertThat(errors(node))
+                .containsPattern("node started: .* release=committed")
+                .doesNotContain("Exception");
     }
 
     @Test

@@ -40,8 +40,11 @@ public final class DataDirectory implements AutoCloseable {
 
     static final String LOCK_FILE = "dsfm.lock";
 
-    /** Files that an unused directory may contain. A fresh file system has lost+found. */
-    private static final Set<String> UNUSED_FILES = Set.of(LOCK_FILE, DataIdentity.TEMP_FILE, "lost+found");
+    /**
+     * Files that an unused directory may contain. A fresh file system has lost+found. If the directory is also the
+     * user's home, the node itself creates .cache before it opens its data.
+     */
+    private static final Set<String> UNUSED_FILES = Set.of(LOCK_FILE, DataIdentity.TEMP_FILE, "lost+found", ".cache");
 
     /** Files that show that a node has used the directory, even if the identity file is missing. */
     private static final Set<String> NODE_FILES =

@@ -6,7 +6,6 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -35,10 +34,12 @@ public final class DurableFile {
         force(directory);
     }
 
-    /** Fsyncs a directory, which makes the creation and renaming of its files durable. */
-    public static void force(Path directory) throws IOException {
-        if (File.separatorChar == '/') { // Windows cannot open a directory and does not need the fsync
-            try (FileChannel channel = FileChannel.open(directory, READ)) {
+    /** Fsyncs a file, or a directory, which makes the creation and renaming of its files durable. */
+    public static void force(Path path) throws IOException {
+        // Windows fsyncs only what is open for writing, and Java cannot open a directory there at all.
+        boolean isPosix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
+        if (isPosix || !Files.isDirectory(path)) {
+            try (FileChannel channel = FileChannel.open(path, isPosix ? READ : WRITE)) {
                 channel.force(true);
             }
         }

@@ -165,6 +165,7 @@ final class DataDirectoryTest {
     @Test
     void acceptsADirectoryThatWasLeftBeforeItHadAnIdentity() throws Exception {
         Files.createDirectories(path.resolve("lost+found"));
+        Files.createDirectories(path.resolve(".cache/dsfm")); // the directory is also the home directory
         Files.writeString(path.resolve("dsfm.properties.new"), "format-ver");
         Files.createFile(path.resolve("dsfm.lock"));
 

@@ -113,6 +113,11 @@ final class CsvFile implements AutoCloseable {
         throw invalid(name, fields[field], "a whole number");
     }
 
+    /** Returns the exception for a file without data. */
+    IOException empty() {
+        return new IOException(file + ": the file is empty, or has only headings and blank lines");
+    }
+
     /** Returns the exception for an invalid value on the current line. */
     IOException invalid(String name, Object found, String accepted) {
         String shown = found.toString().replaceAll("\\p{Cntrl}", "?"); // the file may be binary

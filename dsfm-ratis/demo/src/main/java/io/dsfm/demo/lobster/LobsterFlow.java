@@ -87,6 +87,9 @@ public final class LobsterFlow implements OrderFlow, AutoCloseable {
 
     private boolean nextMessage() throws IOException {
         boolean hasMessage = messageFile.next();
+        if (!hasMessage && messages == 0) {
+            throw messageFile.empty();
+        }
         LobsterRow row = null;
         if (orderbookFile != null) {
             boolean hasRow = orderbookFile.next();

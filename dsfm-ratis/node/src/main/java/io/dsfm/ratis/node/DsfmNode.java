@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.log.DiskFault;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.thread.Fatal;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -144,11 +145,12 @@ public final class DsfmNode implements AutoCloseable {
             parts = new NodeParts(lifecycle, stored, builds, surroundings, removed, fatal);
             Gateway gateway = parts.start();
             LOG.info(
-                    "node started: node={}, group={}, application={}, variants={}, clients={}",
+                    "node started: node={}, group={}, application={}, variants={}, release={}, clients={}",
                     config.node(),
                     config.group(),
                     config.application(),
                     config.variants(),
+                    config.release().name().toLowerCase(Locale.ROOT),
                     config.self().clientAddress());
             if (surroundings.clients().usesSockets()) {
                 ExposureCheck.warn(config);

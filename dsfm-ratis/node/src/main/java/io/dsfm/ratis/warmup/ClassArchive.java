@@ -1,6 +1,7 @@
 package io.dsfm.ratis.warmup;
 
 import io.dsfm.ratis.cluster.NodeCommandLine;
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.DurationText;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.host.JvmFlags;
@@ -163,7 +164,7 @@ public final class ClassArchive {
         Files.deleteIfExists(fresh);
         try {
             train(fresh, training.command(), TIMEOUT.plus(training.load().multipliedBy(WarmUp.TRAINING_TRIES)));
-            fsync(fresh);
+            DurableFile.force(fresh);
             Files.deleteIfExists(origin);
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
             Files.writeString(origin, wanted.text() + seal());
@@ -239,12 +240,5 @@ public final class ClassArchive {
                 .findFirst()
                 .orElseGet(() ->
                         String.join(" / ", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size())));
-    }
-
-    /** Fsyncs the archive, so that a power failure cannot leave it damaged. */
-    private static void fsync(Path written) throws IOException {
-        try (FileChannel channel = FileChannel.open(written, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }

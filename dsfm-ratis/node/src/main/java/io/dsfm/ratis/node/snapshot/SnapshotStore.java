@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Replica;
@@ -8,14 +9,12 @@ import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.disk.DeferredDeletion;
 import java.io.File;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -189,7 +188,7 @@ public final class SnapshotStore implements StateMachineStorage {
             discard(written);
             throw e;
         }
-        force(directory());
+        DurableFile.force(directory());
         SingleFileSnapshotInfo previous = latest;
         if (previous == null || previous.getIndex() < stored.index()) {
             latest = info(stored, md5);
@@ -244,7 +243,7 @@ public final class SnapshotStore implements StateMachineStorage {
             for (Path transfer : transfers) {
                 try (Stream<Path> all = Files.walk(transfer)) {
                     for (Path each : (Iterable<Path>) all::iterator) {
-                        force(each);
+                        DurableFile.force(each);
                     }
                 }
             }
@@ -258,9 +257,9 @@ public final class SnapshotStore implements StateMachineStorage {
         if (installed == null) {
             throw new IOException("no snapshot found after installation: directory=" + directory);
         }
-        force(installed.file());
-        force(directory());
-        force(Objects.requireNonNull(directory().getParent()));
+        DurableFile.force(installed.file());
+        DurableFile.force(directory());
+        DurableFile.force(Objects.requireNonNull(directory().getParent()));
         return installed;
     }
 
@@ -385,11 +384,5 @@ public final class SnapshotStore implements StateMachineStorage {
     private static SingleFileSnapshotInfo info(Stored stored, MD5Hash md5) {
         return new SingleFileSnapshotInfo(
                 new FileInfo(stored.file(), md5), TermIndex.valueOf(stored.term(), stored.index()));
-    }
-
-    private static void force(Path fileOrDirectory) throws IOException {
-        try (FileChannel channel = FileChannel.open(fileOrDirectory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }
