@@ -1,8 +1,8 @@
 package io.dsfm.statemachine;
 
 /**
- * Metadata of the input being executed. It comes from the replicated log, so it is the same for every instance on every
- * node.
+ * Metadata of the input being executed. Except for {@link #isReplay}, it comes from the replicated log, so it is the
+ * same for every instance on every node.
  *
  * <p>Threading: valid only during the call that receives it. DSFM reuses the object for the next input.
  */
@@ -25,4 +25,19 @@ public interface InputContext {
 
     /** The positive id of the client that sent the input, or {@link #NO_CLIENT}. */
     long clientId();
+
+    /**
+     * Whether the input is being replayed rather than served. Use it to skip log lines and metrics. Unlike the other
+     * methods, it differs between instances, so <strong>outputs and state must never depend on it</strong>.
+     *
+     * <p>It is true for an input that was already in the node's log at startup, for an input that the instance executes
+     * again after a rollback, while an instance is rebuilt or a standby process catches up, in a shadow, and in offline
+     * commands such as {@code dsfm replay}.
+     *
+     * <p>False does not mean exactly once: every instance on every node executes the input, a truncation may undo it, and
+     * an instance that crashes or restores a snapshot may see it twice or never. Use the result stream for side effects.
+     */
+    default boolean isReplay() {
+        return false;
+    }
 }

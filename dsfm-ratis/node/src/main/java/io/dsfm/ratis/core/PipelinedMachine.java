@@ -15,6 +15,7 @@ public interface PipelinedMachine extends StateMachine {
      *
      * @param bytes contains the input at {@code offset}; not modified
      * @param isDigestDue whether the caller will ask for the state digest after this input
+     * @param isReplay the value of {@link io.dsfm.statemachine.InputContext#isReplay}
      */
     void announce(
             long index,
@@ -24,5 +25,6 @@ public interface PipelinedMachine extends StateMachine {
             byte[] bytes,
             int offset,
             int length,
-            boolean isDigestDue);
+            boolean isDigestDue,
+            boolean isReplay);
 }

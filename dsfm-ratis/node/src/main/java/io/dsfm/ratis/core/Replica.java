@@ -69,6 +69,11 @@ public final class Replica {
         this.output = new Output(outputBytesMax, timers);
     }
 
+    /** Sets {@link InputContext#isReplay} for the entries that follow. It is true until a serving instance clears it. */
+    public void replay(boolean isReplay) {
+        cursor.replay(isReplay);
+    }
+
     /** Replaces the source of other versions. */
     public void versions(Versions others) {
         slot.versions(others);
@@ -158,7 +163,8 @@ public final class Replica {
                             batch.bytes(),
                             submit.offset(),
                             submit.length(),
-                            next % settings.digestInterval() == 0);
+                            next % settings.digestInterval() == 0,
+                            cursor.isReplay());
                 }
             } else if (!(input instanceof Input.KeepAlive
                     || input instanceof Input.Checkpoint

@@ -22,6 +22,8 @@ final class ReplicaCursor implements InputContext {
     private long sequence;
     private long timestampNanos;
     private long clientId;
+    /** Not replicated state, so snapshots and rollbacks leave it alone. */
+    private boolean isReplay = true;
 
     /** Moves to the next entry. Log time never goes backwards, even if a new leader's clock is behind. */
     void nextEntry(InputBatch batch) {
@@ -99,5 +101,14 @@ final class ReplicaCursor implements InputContext {
     @Override
     public long clientId() {
         return clientId;
+    }
+
+    void replay(boolean value) {
+        isReplay = value;
+    }
+
+    @Override
+    public boolean isReplay() {
+        return isReplay;
     }
 }

@@ -35,6 +35,9 @@ public record Handshake(
     /** Key in the response: whether the state machine supports rollback. */
     public static final String REVERTIBLE = "revertible";
 
+    /** Key in the response: whether the host accepts {@link MessageType#REPLAY_FLAG}. */
+    public static final String REPLAY_FLAG = "replay-flag";
+
     private static final String APPLICATION = "application";
     private static final String VARIANT = "variant";
     private static final String OUTPUT_BYTES = "output-bytes";

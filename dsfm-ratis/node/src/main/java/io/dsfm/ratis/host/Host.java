@@ -122,7 +122,9 @@ final class Host {
         context.sequence = message.body().getLong();
         context.timestampNanos = message.body().getLong();
         long id = message.body().getLong();
-        boolean isDigestDue = message.body().get() != 0;
+        byte flags = message.body().get();
+        boolean isDigestDue = (flags & MessageType.DIGEST_FLAG) != 0;
+        context.isReplay = (flags & MessageType.REPLAY_FLAG) != 0;
         output.begin(!isTimer);
         if (isTimer) {
             context.clientId = InputContext.NO_CLIENT;
@@ -199,6 +201,12 @@ final class Host {
         private long sequence;
         private long timestampNanos;
         private long clientId;
+        private boolean isReplay;
+
+        @Override
+        public boolean isReplay() {
+            return isReplay;
+        }
 
         @Override
         public long index() {

@@ -66,6 +66,7 @@ public final class HostMain {
         welcome.put(Handshake.PROTOCOL, Integer.toString(Handshake.VERSION));
         welcome.put(Handshake.SPECIFICATION, Integer.toString(provider.specificationVersion()));
         welcome.put(Handshake.REVERTIBLE, Boolean.toString(host.isRevertible()));
+        welcome.put(Handshake.REPLAY_FLAG, Boolean.toString(true));
         welcome.put(Handshake.MEMORY, Boolean.toString(memory != null));
         pipe.send(message.begin(MessageType.WELCOME).putPairs(welcome));
         while (true) {

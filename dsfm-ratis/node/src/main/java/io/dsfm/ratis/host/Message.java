@@ -46,8 +46,13 @@ public final class Message {
 
     /** Appends one byte, 1 or 0. */
     public Message putFlag(boolean value) {
+        return putByte(value ? 1 : 0);
+    }
+
+    /** Appends the lowest byte of {@code value}. */
+    public Message putByte(int value) {
         reserve(1);
-        body.put((byte) (value ? 1 : 0));
+        body.put((byte) value);
         return this;
     }
 

@@ -47,6 +47,12 @@ public enum MessageType {
     /** To the host: discard earlier marks. No response. */
     FORGET(19);
 
+    /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the output must include the state digest. */
+    public static final int DIGEST_FLAG = 1;
+
+    /** In the same flags: the input is being replayed. Set only for a host that accepted it in the handshake. */
+    public static final int REPLAY_FLAG = 2;
+
     private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[values().length + 1];
 
     static {

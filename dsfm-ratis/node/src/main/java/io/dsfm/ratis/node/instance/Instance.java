@@ -371,6 +371,7 @@ public final class Instance implements Runnable {
 
     private void execute(InputBatch batch) {
         long committedIndex = feed.committed().index();
+        replica.replay(quarantine.isRebuilding() || feed.isReplay(ordinal, batch.index()));
         replica.forgetBefore(committedIndex);
         if (batch.index() > committedIndex) {
             replica.mark();

@@ -80,6 +80,10 @@ public final class EntryFeed {
     /** Each reader's last reported index; {@link Long#MAX_VALUE} for the reader that only watches truncations. */
     private final long[] executed;
 
+    /** Per reader, the last index of the current log that it has executed or that was stored at startup. */
+    private final long[] replayThrough;
+
+    private boolean hasOpened;
     private long epoch;
     /** Entries up to this index, inclusive, are not cached. */
     private long logOnlyThrough;
@@ -108,6 +112,7 @@ public final class EntryFeed {
         rollbackIndex = new long[readers];
         Arrays.fill(rollbackIndex, NOT_TRUNCATED);
         rollingBackTo = rollbackIndex.clone();
+        replayThrough = new long[readers];
         executed = new long[readers];
         executed[readers - 1] = Long.MAX_VALUE;
     }
@@ -135,6 +140,7 @@ public final class EntryFeed {
         knownLastIndex = UNKNOWN;
         Arrays.fill(rollbackIndex, NOT_TRUNCATED);
         Arrays.fill(rollingBackTo, NOT_TRUNCATED);
+        Arrays.setAll(replayThrough, reader -> Math.min(replayThrough[reader], id.index()));
         tail.restart(id);
         recent.clear();
         logOnlyThrough = id.index();
@@ -189,6 +195,10 @@ public final class EntryFeed {
         lastIndex = tail.newest().index();
         knownLastIndex = lastIndex;
         logOnlyThrough = lastIndex;
+        if (!hasOpened) {
+            hasOpened = true;
+            Arrays.fill(replayThrough, lastIndex);
+        }
     }
 
     /** The term of the log entry at {@code index}, or {@link UncommittedTail#NO_TERM}. */
@@ -279,6 +289,7 @@ public final class EntryFeed {
         epoch++;
         for (int reader = 0; reader < rollbackIndex.length; reader++) {
             rollbackIndex[reader] = Math.min(rollbackIndex[reader], keptIndex);
+            replayThrough[reader] = Math.min(replayThrough[reader], keptIndex);
         }
         for (int reader = 0; reader < executed.length - 1; reader++) {
             executed[reader] = Math.min(executed[reader], keptIndex);
@@ -356,11 +367,17 @@ public final class EntryFeed {
     /** Evicts the entries that all readers have executed, because long-lived objects burden the garbage collector. */
     private void forgetExecuted(int reader, long executedIndex) {
         executed[reader] = executedIndex;
+        replayThrough[reader] = Math.max(replayThrough[reader], executedIndex);
         long byAll = executedIndex;
         for (long index : executed) {
             byAll = Math.min(byAll, index);
         }
         logOnlyThrough = Math.max(logOnlyThrough, recent.dropThrough(byAll));
+    }
+
+    /** Whether the entry at {@code index} was in the log at startup, or the reader has executed it before. */
+    public synchronized boolean isReplay(int reader, long index) {
+        return index <= replayThrough[reader];
     }
 
     /** Like {@link #next}, but reports only truncations. */

@@ -47,6 +47,7 @@ final class HostProcess {
     /** Confined to the instance's thread. */
     private boolean isUnmapped;
 
+    private volatile boolean acceptsReplayFlag;
     private volatile String why = "it exited unexpectedly";
 
     private HostProcess(Process process, HostConnector connector, String label, Runnable onEnd) {
@@ -85,7 +86,13 @@ final class HostProcess {
         }
         Map<String, String> welcome = message.readPairs();
         connector.switchOver(welcome);
+        acceptsReplayFlag = Boolean.parseBoolean(welcome.get(Handshake.REPLAY_FLAG));
         return welcome;
+    }
+
+    /** Whether the host asked to be told which inputs are replayed. */
+    boolean acceptsReplayFlag() {
+        return acceptsReplayFlag;
     }
 
     Link link() {

@@ -57,7 +57,7 @@ class RemoteMachine implements PipelinedMachine {
             byte[] bytes,
             int offset,
             int length,
-            boolean isDigestDue) {}
+            int flags) {}
 
     @FunctionalInterface
     private interface Exchange {
@@ -83,31 +83,37 @@ class RemoteMachine implements PipelinedMachine {
             byte[] bytes,
             int offset,
             int length,
-            boolean isDigestDue) {
+            boolean isDigestDue,
+            boolean isReplay) {
+        int flags = flags(isDigestDue, isReplay);
         exchange(() -> {
             if (inFlight == 0 && unsent.isEmpty()) {
                 nextSequence = sequence;
             }
             digestSequence = UNKNOWN;
             if (unsent.isEmpty()) {
-                put(MessageType.EXECUTE, index, sequence, timestampNanos, clientId, isDigestDue)
+                put(MessageType.EXECUTE, index, sequence, timestampNanos, clientId, flags)
                         .put(bytes, offset, length);
                 if (trySend(length)) {
                     return;
                 }
             }
-            unsent.add(new Announced(index, sequence, timestampNanos, clientId, bytes, offset, length, isDigestDue));
+            unsent.add(new Announced(index, sequence, timestampNanos, clientId, bytes, offset, length, flags));
         });
     }
 
-    private Message put(
-            MessageType type, long index, long sequence, long timestampNanos, long id, boolean isDigestDue) {
+    private Message put(MessageType type, long index, long sequence, long timestampNanos, long id, int flags) {
         return request.begin(type)
                 .putLong(index)
                 .putLong(sequence)
                 .putLong(timestampNanos)
                 .putLong(id)
-                .putFlag(isDigestDue);
+                .putByte(flags);
+    }
+
+    private int flags(boolean isDigestDue, boolean isReplay) {
+        return (isDigestDue ? MessageType.DIGEST_FLAG : 0)
+                | (isReplay && process.acceptsReplayFlag() ? MessageType.REPLAY_FLAG : 0);
     }
 
     /** Sends the request, or returns false if it must wait for earlier responses. */
@@ -127,7 +133,7 @@ class RemoteMachine implements PipelinedMachine {
 
     private void sendMore() throws IOException {
         for (Announced next = unsent.peek(); next != null; next = unsent.peek()) {
-            put(MessageType.EXECUTE, next.index, next.sequence, next.timestampNanos, next.clientId, next.isDigestDue)
+            put(MessageType.EXECUTE, next.index, next.sequence, next.timestampNanos, next.clientId, next.flags)
                     .put(next.bytes, next.offset, next.length);
             if (!trySend(next.length)) {
                 return;
@@ -149,7 +155,8 @@ class RemoteMachine implements PipelinedMachine {
                     bytes,
                     0,
                     bytes.length,
-                    false);
+                    false,
+                    context.isReplay());
         }
         if (context.sequence() != nextSequence) {
             throw new IllegalStateException("input does not match the announced one: sequence=" + context.sequence()
@@ -169,7 +176,13 @@ class RemoteMachine implements PipelinedMachine {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
-        put(MessageType.TIMER, context.index(), context.sequence(), context.timestampNanos(), timerId, false);
+        put(
+                MessageType.TIMER,
+                context.index(),
+                context.sequence(),
+                context.timestampNanos(),
+                timerId,
+                flags(false, context.isReplay()));
         call(timeout);
         takeOutput(context, false, outputs);
     }

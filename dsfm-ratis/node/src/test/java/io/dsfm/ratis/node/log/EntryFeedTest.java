@@ -196,6 +196,46 @@ final class EntryFeedTest {
         assertThat(later.lastIndex()).isGreaterThan(2);
     }
 
+    @Test
+    void whatWasStoredAtStartupIsReplayedUnlessALeaderReplacesIt() throws Exception {
+        append(1, 1);
+        append(1, 2);
+        EntryFeed restarted = new EntryFeed(2, log);
+        restarted.open();
+        assertThat(restarted.isReplay(0, 2)).isTrue();
+        assertThat(restarted.isReplay(0, 3)).isFalse();
+
+        log.entries.remove(2L);
+        restarted.onAppended(new InputBatch(2, 2, 0, List.of(), new byte[0]));
+
+        assertThat(restarted.isReplay(0, 1)).isTrue();
+        assertThat(restarted.isReplay(0, 2)).isFalse();
+    }
+
+    @Test
+    void aRollbackReplaysOnlyWhatTheReaderHasExecutedAndTheLogStillHolds() throws Exception {
+        append(1, 1);
+        append(1, 2);
+        append(1, 3);
+        feed.next(0, 3);
+        append(2, 3);
+        feed.next(0, 3);
+        feed.next(0, 0); // restored from a snapshot
+
+        assertThat(feed.isReplay(0, 2)).isTrue();
+        assertThat(feed.isReplay(0, 3)).isFalse();
+        assertThat(feed.isReplay(1, 1)).isFalse();
+    }
+
+    @Test
+    void entriesThatArriveWhileASnapshotIsInstalledAreNotReplays() throws Exception {
+        feed.restart(new EntryId(1, 180));
+        append(1, 181);
+        feed.open();
+
+        assertThat(feed.isReplay(0, 181)).isFalse();
+    }
+
     private void append(long term, long index) {
         InputBatch batch = new InputBatch(term, index, 0, List.of(), new byte[0]);
         log.entries.tailMap(index, true).clear();
