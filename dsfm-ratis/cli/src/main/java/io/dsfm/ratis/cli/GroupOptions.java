@@ -75,7 +75,8 @@ final class GroupOptions {
 
     private @Nullable NodeConfig config;
     private @Nullable ClientTls tls;
-    /** When the deadline started: at the first call of {@link #left}. */
+    private @Nullable ProgressWatch progress;
+    /** When the deadline started: at the first call of {@link #left}, or at the latest progress. */
     private long startNanos;
 
     private boolean isStarted;
@@ -148,8 +149,21 @@ final class GroupOptions {
         return deadline;
     }
 
+    /** Returns the watch for this command's long requests. Unlike the other methods, any thread may call this one. */
+    synchronized ProgressWatch progress() {
+        if (progress == null) {
+            progress = new ProgressWatch(spec.commandLine().getErr(), this::restartDeadline, System::nanoTime);
+        }
+        return progress;
+    }
+
+    private synchronized void restartDeadline() {
+        isStarted = true;
+        startNanos = System.nanoTime();
+    }
+
     /** Returns the time left until the deadline; always positive. */
-    Duration left() {
+    synchronized Duration left() {
         long now = System.nanoTime();
         if (!isStarted) {
             isStarted = true;

@@ -78,7 +78,9 @@ final class MemberChange {
      */
     private boolean request(NodeAddress leader) throws Exception {
         NodeAnswer<Boolean> answer = NodeRequests.ask(
-                leader, group, client -> client.changeMember(request).thenApply(done -> true));
+                leader,
+                group,
+                client -> group.progress().follow(client).changeMember(request).thenApply(done -> true));
         if (answer.value() != null) {
             return true;
         }

@@ -1,9 +1,12 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -12,7 +15,7 @@ import picocli.CommandLine.Parameters;
         name = "snapshot",
         description = {
             "Makes nodes take a snapshot and compact their logs.",
-            "Succeeds only if every selected node does."
+            "Waits as long as the nodes make progress, and succeeds only if every selected node ends up with a snapshot."
         })
 final class SnapshotCommand extends GroupCommand {
 
@@ -21,24 +24,35 @@ final class SnapshotCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-        List<NodeAnswer<SnapshotTaken>> answers = NodeRequests.ask(nodes(), group, NodeClient::snapshot);
-        if (answers.stream().allMatch(answer -> answer.exitCode() == ExitCode.UNREACHABLE)) {
+        Set<String> asked = ConcurrentHashMap.newKeySet();
+        List<NodeAnswer<SnapshotTaken>> answers = NodeRequests.ask(nodes(), group, client -> {
+            asked.add(client.welcome().getNode());
+            return group.progress().follow(client).snapshot();
+        });
+        if (asked.isEmpty()) {
             throw NodeRequests.noneReachable(answers);
         }
-        ExitCode exitCode = ExitCode.OK;
+        Set<ExitCode> problems = EnumSet.noneOf(ExitCode.class);
         for (NodeAnswer<SnapshotTaken> answer : answers) {
             SnapshotTaken taken = answer.value();
-            if (taken == null) {
-                exitCode = answer.exitCode() == ExitCode.NOT_PERMITTED || exitCode == ExitCode.NOT_PERMITTED
-                        ? ExitCode.NOT_PERMITTED
-                        : ExitCode.FAILED;
-                printError(answer.address() + " took no snapshot: " + answer.reason());
-            } else {
+            if (taken != null) {
                 print(answer.address().node() + " took a snapshot: index=" + taken.getIndex() + ", sequence="
                         + taken.getSequence() + ", sizeBytes=" + taken.getSizeBytes() + ", file=" + taken.getFile());
+            } else if (answer.exitCode() == ExitCode.UNREACHABLE
+                    && asked.contains(answer.address().node())) {
+                problems.add(ExitCode.UNREACHABLE);
+                printError(answer.address() + " has reported no progress, and may still complete its snapshot; 'dsfm"
+                        + " status' shows the newest one: " + answer.reason());
+            } else {
+                problems.add(answer.exitCode() == ExitCode.NOT_PERMITTED ? ExitCode.NOT_PERMITTED : ExitCode.FAILED);
+                printError(answer.address() + " took no snapshot: " + answer.reason());
             }
         }
-        return exitCode.code();
+        return Stream.of(ExitCode.NOT_PERMITTED, ExitCode.FAILED, ExitCode.UNREACHABLE)
+                .filter(problems::contains)
+                .findFirst()
+                .orElse(ExitCode.OK)
+                .code();
     }
 
     private List<NodeAddress> nodes() throws Exception {

@@ -7,6 +7,7 @@ import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DifferencesRequest;
 import io.dsfm.ratis.proto.MemberRequest;
@@ -30,9 +31,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +60,8 @@ public final class NodeClient implements AutoCloseable {
     /** Requests in flight, by correlation id. Confined to the event loop, like the fields below. */
     private final Map<Long, CompletableFuture<NodeFrame>> inFlight = new HashMap<>();
 
+    private final Map<Long, Future<?>> timeouts = new HashMap<>();
+    private volatile @Nullable Predicate<CommandProgress> progressListener;
     private @Nullable NodeLink link;
     private long lastCorrelationId;
 
@@ -99,6 +104,18 @@ public final class NodeClient implements AutoCloseable {
     /** Returns the node's handshake message, which describes the node and its group. */
     public Welcome welcome() {
         return welcomed.join();
+    }
+
+    /**
+     * Asks the node to report the progress of later snapshots, membership changes and version changes. Older nodes
+     * report nothing.
+     *
+     * @param listener called on the client's I/O thread; returns true to restart the request's timeout
+     * @return this client
+     */
+    public NodeClient onProgress(Predicate<CommandProgress> listener) {
+        progressListener = listener;
+        return this;
     }
 
     /** Fetches the node's status. */
@@ -249,10 +266,22 @@ public final class NodeClient implements AutoCloseable {
         }
         long id = ++lastCorrelationId;
         inFlight.put(id, answer);
-        open.send(question.apply(id).build());
+        open.send(question.apply(id).setReportProgress(progressListener != null).build());
         open.flush();
-        var overdue = eventLoop.schedule(() -> onTimeout(id), timeout.toNanos(), TimeUnit.NANOSECONDS);
-        answer.whenComplete((frame, failure) -> overdue.cancel(false));
+        if (!answer.isDone()) {
+            restartTimeout(id);
+            answer.whenComplete((frame, failure) -> cancel(timeouts.remove(id)));
+        }
+    }
+
+    private void restartTimeout(long id) {
+        cancel(timeouts.put(id, eventLoop.schedule(() -> onTimeout(id), timeout.toNanos(), TimeUnit.NANOSECONDS)));
+    }
+
+    private static void cancel(@Nullable Future<?> overdue) {
+        if (overdue != null) {
+            overdue.cancel(false);
+        }
     }
 
     private void onTimeout(long id) {
@@ -278,6 +307,7 @@ public final class NodeClient implements AutoCloseable {
                 case ACTIVATED -> complete(frame.getActivated().getCorrelationId(), frame);
                 case TRANSFERRED -> complete(frame.getTransferred().getCorrelationId(), frame);
                 case MEMBER_CHANGED -> complete(frame.getMemberChanged().getCorrelationId(), frame);
+                case COMMAND_PROGRESS -> onReport(frame.getCommandProgress());
                 case REFUSAL -> onRefusal(frame.getRefusal());
                 default -> {
                     // not a response to a request
@@ -297,6 +327,13 @@ public final class NodeClient implements AutoCloseable {
             CompletableFuture<NodeFrame> answer = inFlight.remove(id);
             if (answer != null) {
                 answer.complete(frame);
+            }
+        }
+
+        private void onReport(CommandProgress progress) {
+            Predicate<CommandProgress> listener = progressListener;
+            if (listener != null && inFlight.containsKey(progress.getCorrelationId()) && listener.test(progress)) {
+                restartTimeout(progress.getCorrelationId());
             }
         }
 

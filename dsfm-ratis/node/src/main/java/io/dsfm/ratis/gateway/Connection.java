@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -147,6 +148,13 @@ final class Connection implements OutcomeSink {
             } catch (RejectedExecutionException e) {
                 closed = true;
             }
+        }
+    }
+
+    /** Runs the task after a delay, unless the connection is already closed. Called on the event loop. */
+    void schedule(long delayMillis, Runnable task) {
+        if (!closed) {
+            var unused = channel.eventLoop().schedule(task, delayMillis, TimeUnit.MILLISECONDS);
         }
     }
 

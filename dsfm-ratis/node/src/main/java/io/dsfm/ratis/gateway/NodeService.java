@@ -3,6 +3,8 @@ package io.dsfm.ratis.gateway;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.MemberRequest;
@@ -117,6 +119,11 @@ public interface NodeService {
     /** Returns the status without its expensive parts, the digests and metrics. */
     default CompletableFuture<Status> glance() {
         return status();
+    }
+
+    /** Describes how far a long command has got. Polled while its future is incomplete. */
+    default CommandProgress progress(ClientFrame command) {
+        return CommandProgress.newBuilder().setActivity("running").build();
     }
 
     /** Takes a snapshot and compacts the log up to it. */

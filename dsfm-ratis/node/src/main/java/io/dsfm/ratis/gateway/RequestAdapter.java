@@ -33,6 +33,8 @@ final class RequestAdapter {
 
     private static final int IN_FLIGHT_MAX = 1_024;
     private static final int BATCH_REQUESTS = 1_024;
+    /** Well below any useful client timeout. */
+    private static final long PROGRESS_MILLIS = 100;
 
     private final GatewayContext gateway;
     private final NodeService node;
@@ -74,7 +76,7 @@ final class RequestAdapter {
                 long id = frame.getSnapshot().getCorrelationId();
                 call(
                         id,
-                        node::snapshot,
+                        () -> reporting(frame, id, node.snapshot()),
                         taken -> NodeFrame.newBuilder()
                                 .setSnapshotTaken(taken.toBuilder().setCorrelationId(id)));
             }
@@ -98,7 +100,8 @@ final class RequestAdapter {
                 long id = frame.getTryVersion().getCorrelationId();
                 call(
                         id,
-                        () -> node.tryVersion(frame.getTryVersion().getVersion()),
+                        () -> reporting(
+                                frame, id, node.tryVersion(frame.getTryVersion().getVersion())),
                         tried -> NodeFrame.newBuilder()
                                 .setVersionTried(tried.toBuilder().setCorrelationId(id)));
             }
@@ -106,7 +109,8 @@ final class RequestAdapter {
                 long id = frame.getActivate().getCorrelationId();
                 call(
                         id,
-                        () -> node.activate(frame.getActivate().getVersion()),
+                        () -> reporting(
+                                frame, id, node.activate(frame.getActivate().getVersion())),
                         done -> NodeFrame.newBuilder()
                                 .setActivated(done.toBuilder().setCorrelationId(id)));
             }
@@ -125,7 +129,7 @@ final class RequestAdapter {
                 long id = frame.getMember().getCorrelationId();
                 call(
                         id,
-                        () -> node.changeMember(frame.getMember()),
+                        () -> reporting(frame, id, node.changeMember(frame.getMember())),
                         done -> NodeFrame.newBuilder()
                                 .setMemberChanged(MemberChanged.newBuilder().setCorrelationId(id)));
             }
@@ -233,6 +237,26 @@ final class RequestAdapter {
                         .setCorrelationId(id)
                         .setAnswer(ByteString.copyFrom(answer))
                         .setAgeNanos(ageNanos));
+    }
+
+    /** Reports the progress of a long command until it ends, if the client asked for that. */
+    private <T> CompletableFuture<T> reporting(ClientFrame command, long id, CompletableFuture<T> running) {
+        if (command.getReportProgress()) {
+            reportLater(command, id, running);
+        }
+        return running;
+    }
+
+    private void reportLater(ClientFrame command, long id, CompletableFuture<?> running) {
+        sink.schedule(PROGRESS_MILLIS, () -> {
+            if (!running.isDone()) {
+                publisher.send(NodeFrame.newBuilder()
+                        .setCommandProgress(node.progress(command).toBuilder().setCorrelationId(id))
+                        .build());
+                publisher.flush();
+                reportLater(command, id, running);
+            }
+        });
     }
 
     private <T> void call(
