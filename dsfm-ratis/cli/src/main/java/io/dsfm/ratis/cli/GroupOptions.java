@@ -3,7 +3,6 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.tls.ClientTls;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -36,6 +36,9 @@ final class GroupOptions {
             paramLabel = "FILE",
             description = "Connect to the group in this node configuration.")
     private @Nullable Path configFile;
+
+    @Mixin
+    private ConfigOverrides overrides;
 
     @Option(
             names = {"-n", "--nodes"},
@@ -84,13 +87,28 @@ final class GroupOptions {
     /** Returns the configuration given with --config, or null. */
     @Nullable
     NodeConfig config() throws ConfigException {
-        if (config == null && configFile != null) {
+        if (configFile == null) {
+            overrides.requireNone();
+        } else if (config == null) {
             if (nodes != null) {
                 throw new ParameterException(spec.commandLine(), "--config and --nodes are mutually exclusive");
             }
-            config = NodeConfigReader.read(configFile);
+            config = overrides.read(configFile, false);
         }
         return config;
+    }
+
+    /** Returns the node that --config describes, at the address where this machine can reach it; null without --config. */
+    @Nullable
+    NodeAddress self() throws ConfigException {
+        NodeConfig own = overrides.readIfGiven(configFile);
+        return own == null ? null : new NodeAddress(own.node(), localAddress(own));
+    }
+
+    /** The listen address does not depend on DNS or on a port mapping. */
+    private static HostPort localAddress(NodeConfig own) {
+        HostPort listening = own.listening().clientAddress();
+        return listening.isWildcard() ? new HostPort("127.0.0.1", listening.port()) : listening;
     }
 
     /** Returns the group name, or an empty string if it is unknown. */

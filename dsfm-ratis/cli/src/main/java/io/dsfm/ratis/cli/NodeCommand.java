@@ -6,7 +6,6 @@ import io.dsfm.ratis.config.DataDirectory;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.ListenCheck;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.NodeFailedException;
@@ -16,7 +15,9 @@ import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.tls.NodeTls;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -45,6 +46,16 @@ final class NodeCommand extends DsfmCommand {
             description = "The node's configuration file.")
     private Path configFile;
 
+    @Mixin
+    private ConfigOverrides overrides;
+
+    @Option(
+            names = "--node",
+            paramLabel = "NAME",
+            description =
+                    "The node's name in 'members' (default: the DSFM_NODE environment variable, or else 'node' in the file).")
+    private @Nullable String name;
+
     @Option(
             names = {"--no-warm-up", "--no-rehearsal"},
             description =
@@ -59,7 +70,10 @@ final class NodeCommand extends DsfmCommand {
 
     @Override
     public Integer call() throws Exception {
-        NodeConfig config = NodeConfigReader.read(configFile);
+        if (name != null) {
+            overrides.set("node", name);
+        }
+        NodeConfig config = overrides.read(configFile);
         StoppableStart start = new StoppableStart();
         DsfmNode node = null;
         long timeoutMillis = 0; // no limit
@@ -69,7 +83,9 @@ final class NodeCommand extends DsfmCommand {
             shutdown.exitOnUncaught();
             announce("node " + config.node() + " of group " + config.group() + " serves clients at "
                     + config.self().clientAddress());
-            HostPort http = config.self().httpAddress();
+            HostPort http = config.self().httpAddress() == null
+                    ? config.listening().httpAddress()
+                    : config.self().httpAddress();
             if (http != null) {
                 announce("the group's live page is " + (config.tls() == null ? "http://" : "https://") + http + "/");
             }
@@ -96,7 +112,7 @@ final class NodeCommand extends DsfmCommand {
         ListenCheck.check(config);
         DataDirectory.check(config, chosen.version(config));
         if (!startsCold) {
-            NodePreparation.prepare(configFile, tls != null);
+            NodePreparation.prepare(overrides.arguments(configFile), tls != null);
             NodePreparation.run(config, tls);
         }
         return () -> joins ? DsfmNode.join(config, catalog) : DsfmNode.start(config, catalog);

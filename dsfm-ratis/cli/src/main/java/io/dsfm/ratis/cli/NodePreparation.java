@@ -37,7 +37,7 @@ final class NodePreparation {
     private NodePreparation() {}
 
     /** Creates the CDS archive if one is enabled and is missing or outdated. A failure does not prevent startup. */
-    static void prepare(Path config, boolean hasTls) throws InterruptedException {
+    static void prepare(List<String> config, boolean hasTls) throws InterruptedException {
         Optional<ClassArchive> archive = ClassArchive.ofThisProgram();
         if (archive.isEmpty()) {
             return;
@@ -62,13 +62,11 @@ final class NodePreparation {
         return Runtime.version().feature() >= JvmFlags.PROFILED_SINCE;
     }
 
-    /** Describes the training run that fills the archive. */
-    static Training training(@Nullable Path config, boolean hasTls, Duration load) {
+    /** Describes the training run that fills the archive. {@code config} holds the arguments that select the configuration. */
+    static Training training(List<String> config, boolean hasTls, Duration load) {
         Duration useful = isProfiled() ? load : Duration.ZERO;
         List<String> command = new ArrayList<>(List.of(WarmUpCommand.NAME, "--load-millis=" + useful.toMillis()));
-        if (config != null) {
-            command.add("--config=" + config.toAbsolutePath());
-        }
+        command.addAll(config);
         return new Training(command, useful, hasTls);
     }
 

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.host.JvmFlags;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.warmup.ClassArchive;
@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code dsfm prepare}: creates the CDS archive ahead of a node's first start. */
@@ -27,6 +28,9 @@ final class PrepareCommand extends DsfmCommand {
             description = "A node configuration; only needed to include TLS in the archive.")
     private @Nullable Path configFile;
 
+    @Mixin
+    private ConfigOverrides overrides;
+
     @Option(
             names = "--training",
             paramLabel = "DURATION",
@@ -43,15 +47,16 @@ final class PrepareCommand extends DsfmCommand {
                         () -> new CommandException(
                                 ExitCode.USAGE,
                                 "a CDS archive cannot be used: DSFM_CACHE is 'off', there is no home directory, DSFM_CLASSPATH contains a directory, or the JVM options name another archive"));
-        Path file = configFile;
-        boolean hasTls = file != null && NodeTls.load(NodeConfigReader.read(file), file.toString()) != null;
+        NodeConfig config = overrides.readIfGiven(configFile);
+        boolean hasTls = config != null && NodeTls.load(config, String.valueOf(configFile)) != null;
         if (!NodePreparation.isProfiled() && spec.commandLine().getParseResult().hasMatchedOption("--training")) {
             note("--training has no effect on Java " + Runtime.version().feature() + "; it needs Java "
                     + JvmFlags.PROFILED_SINCE + " or later");
         }
         try {
-            boolean isMade =
-                    archive.make(NodePreparation.training(file, hasTls, training), step -> note(step + " ..."));
+            boolean isMade = archive.make(
+                    NodePreparation.training(overrides.arguments(configFile), hasTls, training),
+                    step -> note(step + " ..."));
             print((isMade ? "created " : "already exists: ") + archive.file());
         } catch (IOException e) {
             throw new CommandException(

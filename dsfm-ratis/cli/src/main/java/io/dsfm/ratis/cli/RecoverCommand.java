@@ -3,7 +3,7 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.config.AbandonedData;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DataIdentity;
-import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.config.StoppedDirectory;
 import io.dsfm.ratis.core.EntryId;
@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -41,6 +42,9 @@ final class RecoverCommand extends DsfmCommand {
             paramLabel = "FILE",
             description = "Examine the data directory in this node configuration.")
     private @Nullable Path configFile;
+
+    @Mixin
+    private ConfigOverrides overrides;
 
     @Parameters(
             arity = "0..*",
@@ -141,8 +145,9 @@ final class RecoverCommand extends DsfmCommand {
 
     private Set<Path> directories() throws Exception {
         List<Path> given = new ArrayList<>(directories);
-        if (configFile != null) {
-            given.add(0, NodeConfigReader.read(configFile).dataDirectory());
+        NodeConfig config = overrides.readIfGiven(configFile);
+        if (config != null) {
+            given.add(0, config.dataDirectory());
         }
         Set<Path> all = new LinkedHashSet<>();
         given.forEach(directory -> all.add(directory.toAbsolutePath().normalize()));

@@ -5,7 +5,6 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.node.StateMachineCatalog;
@@ -32,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
@@ -84,6 +84,9 @@ final class ReplayCommand extends DsfmCommand {
                     "Write the results to FILE, byte for byte as 'dsfm tail --raw' does. '-' writes them to standard output and suppresses the digests.")
     private @Nullable String results;
 
+    @Mixin
+    private ConfigOverrides overrides;
+
     /** The options that select the data. */
     private static final class Source {
         @Parameters(paramLabel = "DIRECTORY", description = "A node's data directory, or a copy of one.")
@@ -117,7 +120,7 @@ final class ReplayCommand extends DsfmCommand {
     @Override
     public Integer call() throws Exception {
         ReplayRange range = range();
-        NodeConfig config = source.configFile == null ? null : NodeConfigReader.read(source.configFile);
+        NodeConfig config = overrides.readIfGiven(source.configFile);
         Path directory = config == null ? source.directory : config.dataDirectory();
         OutputTarget target = results == null || results.equals("-") ? null : target(results);
         boolean writesToStandardOutput = target == null ? results != null : target.isStandardOutput();

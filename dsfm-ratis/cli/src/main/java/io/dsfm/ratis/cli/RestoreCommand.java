@@ -1,7 +1,6 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.node.StateMachineCatalog;
@@ -22,6 +21,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
@@ -49,6 +49,9 @@ final class RestoreCommand extends DsfmCommand {
             description = "The configuration of the node in the new group.")
     private Path configFile;
 
+    @Mixin
+    private ConfigOverrides overrides;
+
     @Option(
             names = "--until",
             paramLabel = "SEQUENCE|TIME",
@@ -59,7 +62,7 @@ final class RestoreCommand extends DsfmCommand {
 
     @Override
     public Integer call() throws Exception {
-        NodeConfig config = NodeConfigReader.read(configFile);
+        NodeConfig config = overrides.read(configFile);
         VariantCheck.Chosen chosen = VariantCheck.choose(
                 config, configFile.toString(), StateMachineCatalog.load().providers());
         Restore restore =

@@ -2,7 +2,6 @@ package io.dsfm.ratis.cli;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import java.io.PrintWriter;
@@ -113,10 +112,10 @@ final class StatusCommand extends GroupCommand {
                 return group.nodes(); // no node answers, which the table will show
             }
         }
-        NodeConfig config = group.config();
-        if (config == null) {
+        NodeAddress own = group.self();
+        if (own == null) {
             throw usageError("--self requires --config FILE to identify the node");
         }
-        return List.of(new NodeAddress(config.node(), config.self().clientAddress()));
+        return List.of(own);
     }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code dsfm warm-up}: runs a node's warm-up and exits. This is the training run for the CDS archive. */
@@ -38,6 +39,9 @@ final class WarmUpCommand extends DsfmCommand {
             description = "A node configuration whose TLS settings to use.")
     private @Nullable Path configFile;
 
+    @Mixin
+    private ConfigOverrides overrides;
+
     @Option(names = "--load-millis", paramLabel = "N", description = "How long to send requests, in milliseconds.")
     private long loadMillis;
 
@@ -47,7 +51,7 @@ final class WarmUpCommand extends DsfmCommand {
         Class.forName(HostMain.class.getName()); // host processes use the archive too
         NodeConfigReader.parse(EXAMPLE, Path.of("example.yaml"));
         Path file = configFile;
-        NodeConfig config = file == null ? null : NodeConfigReader.read(file);
+        NodeConfig config = overrides.readIfGiven(file);
         boolean isTrained = NodePreparation.train(
                 config,
                 config == null ? null : NodeTls.load(config, String.valueOf(file)),

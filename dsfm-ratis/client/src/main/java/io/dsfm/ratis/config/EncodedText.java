@@ -44,6 +44,12 @@ public final class EncodedText {
         return new BufferedReader(new InputStreamReader(new SequenceInputStream(begin, in), form.charset));
     }
 
+    /** Returns the encoding of a whole file that starts with a byte order mark or an ASCII character. */
+    static Charset charset(byte[] bytes, Charset fallback) {
+        Form form = form(bytes, fallback);
+        return form.markBytes == 0 && bytes.length > 1 && (bytes[0] < 0 || bytes[1] < 0) ? fallback : form.charset;
+    }
+
     /** Throws {@link IllegalArgumentException} if part of the text could not be decoded. */
     public static void requireWhole(String text) {
         if (text.indexOf(REPLACEMENT) >= 0) {

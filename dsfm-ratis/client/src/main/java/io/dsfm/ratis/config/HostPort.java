@@ -40,6 +40,11 @@ public record HostPort(String host, int port) {
                 "not an address: '" + text + "', accepted: host:port or [ipv6]:port with a port from 1 to 65535");
     }
 
+    /** Whether the host is {@code 0.0.0.0} or {@code ::} in any spelling. Such an address can be bound, but not dialed. */
+    public boolean isWildcard() {
+        return host.equals("*") || host.matches("[0.:]+");
+    }
+
     /** Formats the address as {@link #parse} expects it. */
     @Override
     public String toString() {

@@ -29,14 +29,14 @@ final class InstanceProfileReader {
     private InstanceProfileReader() {}
 
     /** Returns null if the variant name is missing or invalid. Other invalid values are reported and omitted. */
-    static @Nullable InstanceProfile read(YamlSection section, Path file) {
+    static @Nullable InstanceProfile read(YamlSection section, ConfigPaths paths) {
         String variant = section.text("variant", NodeConfigReader.LABEL, NodeConfigReader.LABEL_RULE);
         String name = section.text("name", NAME, NAME_RULE, "");
-        Path jar = section.has("jar") ? NodeConfigReader.path(section, "jar", JAR, file) : null;
+        Path jar = section.has("jar") ? paths.read(section, "jar", JAR) : null;
         Map<String, String> settings =
                 section.section("settings").texts(SETTING, "1 to 64 characters of a-z, A-Z, 0-9, '.', '_' and '-'");
         Role role = role(section);
-        ProcessOptions options = process(section, role, file);
+        ProcessOptions options = process(section, role, paths);
         if (jar != null && options != null && !options.command().isEmpty()) {
             section.reject("jar", jar, "either jar or process.command, not both");
         }
@@ -52,16 +52,16 @@ final class InstanceProfileReader {
     }
 
     /** A shadow runs out of process by default, because nothing else limits its memory. */
-    private static @Nullable ProcessOptions process(YamlSection section, Role role, Path file) {
+    private static @Nullable ProcessOptions process(YamlSection section, Role role, ConfigPaths paths) {
         if (section.isText("process", NONE)) {
             return null;
         }
         YamlSection process = section.sectionIfGiven("process");
-        return process != null ? process(process, file) : role == Role.SHADOW ? ProcessOptions.DEFAULT : null;
+        return process != null ? process(process, paths) : role == Role.SHADOW ? ProcessOptions.DEFAULT : null;
     }
 
-    private static ProcessOptions process(YamlSection section, Path file) {
-        Path java = section.has("java") ? NodeConfigReader.path(section, "java", JAVA, file) : null;
+    private static ProcessOptions process(YamlSection section, ConfigPaths paths) {
+        Path java = section.has("java") ? paths.read(section, "java", JAVA) : null;
         if (java != null && !Files.isExecutable(ProcessOptions.program(java))) {
             section.reject("java", java, JAVA + ", containing an executable bin/java");
         }

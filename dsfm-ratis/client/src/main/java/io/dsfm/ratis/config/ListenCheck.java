@@ -2,6 +2,7 @@ package io.dsfm.ratis.config;
 
 import io.dsfm.ratis.config.ConfigException.Problem;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
@@ -25,12 +26,20 @@ public final class ListenCheck {
      */
     public static void check(NodeConfig config) throws ConfigException {
         List<Problem> problems = new ArrayList<>();
-        String member = "members[" + config.members().indexOf(config.self()) + "].";
-        check(config, member + "raft-address", config.self().raftAddress(), problems);
-        check(config, member + "client-address", config.self().clientAddress(), problems);
-        HostPort http = config.self().httpAddress();
-        if (http != null) {
-            check(config, member + "http-address", http, problems);
+        NodeConfig.Member listening = config.listening();
+        Network network = config.network();
+        // All ports stay bound until the end, which also finds two listen addresses that overlap.
+        try (ServerSocket raft = new ServerSocket();
+                ServerSocket client = new ServerSocket();
+                ServerSocket http = new ServerSocket()) {
+            bind(config, raft, "raft", network.raft() != null, listening.raftAddress(), problems);
+            bind(config, client, "client", network.client() != null, listening.clientAddress(), problems);
+            HostPort httpAddress = listening.httpAddress();
+            if (httpAddress != null) {
+                bind(config, http, "http", network.http() != null, httpAddress, problems);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot open a socket", e);
         }
         if (!problems.isEmpty()) {
             DataDirectory.findOtherProcess(config).ifPresent(problems::add);
@@ -38,20 +47,30 @@ public final class ListenCheck {
         }
     }
 
-    private static void check(NodeConfig config, String key, HostPort address, List<Problem> problems) {
+    private static void bind(
+            NodeConfig config,
+            ServerSocket socket,
+            String port,
+            boolean isSeparate,
+            HostPort address,
+            List<Problem> problems) {
         InetSocketAddress resolved = new InetSocketAddress(address.host(), address.port());
-        try (ServerSocket socket = new ServerSocket()) {
+        try {
             if (resolved.isUnresolved()) {
                 throw new IOException("unknown host");
             }
             socket.setReuseAddress(true); // connections from an earlier run may be in TIME_WAIT
             socket.bind(resolved);
         } catch (IOException e) {
+            boolean isForeign = !isSeparate && !String.valueOf(e.getMessage()).contains("in use");
             problems.add(new Problem(
                     "node " + config.node() + " of group " + config.group(),
-                    key,
+                    isSeparate
+                            ? "listen." + port
+                            : "members[" + config.members().indexOf(config.self()) + "]." + port + "-address",
                     "cannot listen at " + address + " (" + e.getMessage() + ")",
-                    "an address of this machine with a free port"));
+                    "an address of this machine with a free port"
+                            + (isForeign ? "; in a container or behind NAT, set 'listen: 0.0.0.0'" : "")));
         }
     }
 }

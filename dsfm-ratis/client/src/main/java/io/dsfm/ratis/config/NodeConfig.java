@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS settings; null disables TLS
  * @param instances how each of the {@code variants} runs, in the same order
  * @param threads the idle strategy
+ * @param network the listen addresses and external addresses
  */
 public record NodeConfig(
         String group,
@@ -46,7 +47,8 @@ public record NodeConfig(
         Stream stream,
         @Nullable Tls tls,
         List<InstanceProfile> instances,
-        Threads threads) {
+        Threads threads,
+        Network network) {
 
     /** Copies the lists and checks that {@code instances} matches {@code variants}. */
     public NodeConfig {
@@ -57,6 +59,44 @@ public record NodeConfig(
             throw new IllegalArgumentException("the instances do not match the variants: variants=" + variants
                     + ", instances=" + variantsOf(instances));
         }
+    }
+
+    /** Creates a configuration that listens at its advertised addresses. */
+    public NodeConfig(
+            String group,
+            String node,
+            Path dataDirectory,
+            List<Member> members,
+            String application,
+            List<String> variants,
+            Release release,
+            Arbitration arbiter,
+            Timeouts timeouts,
+            Limits limits,
+            Snapshots snapshots,
+            SessionLimits sessions,
+            Stream stream,
+            @Nullable Tls tls,
+            List<InstanceProfile> instances,
+            Threads threads) {
+        this(
+                group,
+                node,
+                dataDirectory,
+                members,
+                application,
+                variants,
+                release,
+                arbiter,
+                timeouts,
+                limits,
+                snapshots,
+                sessions,
+                stream,
+                tls,
+                instances,
+                threads,
+                Network.DEFAULT);
     }
 
     /** Creates a configuration with the default idle strategy. */
@@ -162,90 +202,47 @@ public record NodeConfig(
 
     /** Returns a copy with the given stream retention. */
     public NodeConfig with(Stream span) {
-        Copy copy = new Copy();
-        copy.stream = span;
-        return copy.config();
+        return NodeConfigCopy.of(this, copy -> copy.stream = span);
     }
 
     /** Returns a copy with the given release level. */
     public NodeConfig with(Release level) {
-        Copy copy = new Copy();
-        copy.release = level;
-        return copy.config();
+        return NodeConfigCopy.of(this, copy -> copy.release = level);
     }
 
     /** Returns a copy with the given TLS settings; null disables TLS. */
     public NodeConfig with(@Nullable Tls files) {
-        Copy copy = new Copy();
-        copy.tls = files;
-        return copy.config();
+        return NodeConfigCopy.of(this, copy -> copy.tls = files);
     }
 
     /** Returns a copy with the given limits. */
     public NodeConfig with(Limits bounds) {
-        Copy copy = new Copy();
-        copy.limits = bounds;
-        return copy.config();
+        return NodeConfigCopy.of(this, copy -> copy.limits = bounds);
     }
 
     /** Returns a copy with the given arbitration rules. */
     public NodeConfig with(Arbitration rules) {
-        Copy copy = new Copy();
-        copy.arbiter = rules;
-        return copy.config();
+        return NodeConfigCopy.of(this, copy -> copy.arbiter = rules);
     }
 
     /** Returns a copy with the given idle strategy. */
     public NodeConfig with(Threads waiting) {
-        Copy copy = new Copy();
-        copy.threads = waiting;
-        return copy.config();
+        return NodeConfigCopy.of(this, copy -> copy.threads = waiting);
     }
 
     /** Returns a copy with the given instances. */
     public NodeConfig withInstances(List<InstanceProfile> others) {
-        Copy copy = new Copy();
-        copy.instances = others;
-        return copy.config();
+        return NodeConfigCopy.of(this, copy -> copy.instances = others);
     }
 
     /** Returns a copy with the given members, which must include this node. */
     public NodeConfig withMembers(List<Member> others) {
-        Copy copy = new Copy();
-        copy.members = others;
-        return copy.config();
+        return NodeConfigCopy.of(this, copy -> copy.members = others);
     }
 
-    /** A mutable copy, used by the {@code with} methods. */
-    private final class Copy {
-        private List<Member> members = NodeConfig.this.members;
-        private Release release = NodeConfig.this.release;
-        private Arbitration arbiter = NodeConfig.this.arbiter;
-        private Limits limits = NodeConfig.this.limits;
-        private Stream stream = NodeConfig.this.stream;
-        private @Nullable Tls tls = NodeConfig.this.tls;
-        private List<InstanceProfile> instances = NodeConfig.this.instances;
-        private Threads threads = NodeConfig.this.threads;
-
-        private NodeConfig config() {
-            return new NodeConfig(
-                    group,
-                    node,
-                    dataDirectory,
-                    members,
-                    application,
-                    variantsOf(instances),
-                    release,
-                    arbiter,
-                    timeouts,
-                    limits,
-                    snapshots,
-                    sessions,
-                    stream,
-                    tls,
-                    instances,
-                    threads);
-        }
+    /** Returns a copy with the given network settings. */
+    public NodeConfig with(Network addresses) {
+        return NodeConfigCopy.of(this, copy -> copy.network = addresses);
     }
 
     /** Returns the instances whose outputs can be released: all except the shadows. */
@@ -269,7 +266,7 @@ public record NodeConfig(
         return shadows();
     }
 
-    private static List<String> variantsOf(List<InstanceProfile> instances) {
+    static List<String> variantsOf(List<InstanceProfile> instances) {
         return instances.stream().map(InstanceProfile::variant).toList();
     }
 
@@ -279,6 +276,11 @@ public record NodeConfig(
                 .filter(member -> member.node().equals(node))
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("node is not among the members: node=" + node));
+    }
+
+    /** Returns this node's entry with the addresses at which it listens. */
+    public Member listening() {
+        return network.listening(self());
     }
 
     /**
@@ -538,7 +540,7 @@ public record NodeConfig(
      *
      * @param certificate a PEM file with the node's certificate followed by its chain; the certificate must also name
      *     the host of the node's client address
-     * @param key a PEM file with the private key, in unencrypted PKCS#8
+     * @param key a PEM file with the private key, unencrypted, in PKCS#8, PKCS#1 or SEC1
      * @param trust a PEM file with the CAs that sign node and client certificates
      * @param clientCertificates whether clients must present a certificate
      * @param permissions the rights granted to certificate names; empty allows everything. Requires

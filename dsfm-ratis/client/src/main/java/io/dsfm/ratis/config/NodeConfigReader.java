@@ -1,8 +1,5 @@
 package io.dsfm.ratis.config;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Member;
@@ -14,27 +11,18 @@ import io.dsfm.ratis.config.NodeConfig.Stream;
 import io.dsfm.ratis.config.NodeConfig.Threads;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.config.NodeConfig.Tls;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.composer.Composer;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.parser.ParserImpl;
-import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
  * Reads a {@link NodeConfig} from YAML. Keys are the hyphenated component names, and durations and sizes have units.
@@ -52,6 +40,7 @@ public final class NodeConfigReader {
     static final String LABEL_RULE = "1 to 64 characters of a-z, 0-9 and '-'";
     private static final Pattern POLICY = Pattern.compile("earliest|sticky:[1-9][0-9]{0,8}|agree:[1-8]");
     private static final String POLICY_RULE = "earliest, sticky:WINDOW or agree:N";
+    private static final String NODE_SOURCES = ", here, in " + Overrides.NODE_VARIABLE + " or with --set node=NAME";
     private static final int MAX_MEMBERS = 9;
     private static final int MAX_VARIANTS = 8;
 
@@ -59,37 +48,48 @@ public final class NodeConfigReader {
 
     /**
      * Reads a configuration file. Relative paths are resolved against the file's directory. TLS files are not opened
-     * yet.
+     * yet. Variables and the node's name may come from this process's environment.
      *
      * @throws ConfigException if the file is unreadable or invalid
      */
     public static NodeConfig read(Path file) throws ConfigException {
-        try {
-            return parse(
-                    UTF_8.newDecoder()
-                            .decode(ByteBuffer.wrap(Files.readAllBytes(file)))
-                            .toString(),
-                    file);
-        } catch (CharacterCodingException e) {
-            throw new ConfigException(new Problem(file.toString(), "", "the file is not valid UTF-8", "UTF-8"));
-        } catch (IOException e) {
-            String found = Files.exists(file) ? "the file cannot be read (" + e.getMessage() + ")" : "no such file";
-            throw new ConfigException(new Problem(file.toString(), "", found, "a node's configuration in YAML"));
-        }
+        return read(file, Overrides.ofEnvironment());
+    }
+
+    /** Like {@link #read(Path)}, with the given overrides. */
+    public static NodeConfig read(Path file, Overrides overrides) throws ConfigException {
+        return parse(YamlFile.read(file), file, overrides);
     }
 
     /**
-     * Parses a configuration.
+     * Parses a configuration without overrides.
      *
      * @param file the origin of the text, for messages and relative paths; need not exist
      */
     public static NodeConfig parse(String yaml, Path file) throws ConfigException {
-        YamlProblems problems = new YamlProblems(file.toString());
-        YamlSection root = new YamlSection("", compose(yaml, file), problems);
+        return parse(yaml, file, Overrides.NONE);
+    }
+
+    /** Like {@link #parse(String, Path)}, with the given overrides. */
+    public static NodeConfig parse(String yaml, Path file, Overrides overrides) throws ConfigException {
+        YamlProblems problems = new YamlProblems(file.toString(), yaml);
+        YamlValues outside = new YamlValues(overrides, problems);
+        YamlSection root = new YamlSection("", YamlFile.compose(yaml, file), problems, outside);
 
         String group = root.text("group", NAME, NAME_RULE);
-        String node = root.text("node", NAME, NAME_RULE);
-        Path dataDirectory = dataDirectory(root, file);
+        boolean isNamed = overrides.needsNode() || root.has("node");
+        String named =
+                isNamed ? root.text("node", NAME, root.has("node") ? NAME_RULE : NAME_RULE + NODE_SOURCES) : null;
+        Map<String, HostPort> external = new HashMap<>();
+        Set<String> ids = new TreeSet<>();
+        List<Member> members = members(root, ids, external);
+        Member self = members.stream()
+                .filter(member -> !isNamed || member.node().equals(named))
+                .findFirst()
+                .orElse(null);
+        String node = self == null ? named : self.node();
+        ConfigPaths paths = new ConfigPaths(file, node == null ? "" : node);
+        Path dataDirectory = paths.read(root, "data-directory", "the path of a directory");
         String application = root.text("application", LABEL, LABEL_RULE);
         List<InstanceProfile> instances = root.items(
                 "variants",
@@ -97,8 +97,11 @@ public final class NodeConfigReader {
                 LABEL,
                 LABEL_RULE,
                 InstanceProfile::of,
-                section -> InstanceProfileReader.read(section, file));
-        List<Member> members = members(root, node);
+                section -> InstanceProfileReader.read(section, paths));
+        if (named != null && !ids.isEmpty() && !ids.contains(named)) {
+            root.reject("node", named, "the id of one of the members: " + String.join(", ", ids));
+        }
+        Network network = NetworkReader.read(root, self, external);
         Release release = root.choice("release", Release.COMMITTED);
         int full = instances == null
                 ? MAX_VARIANTS
@@ -116,8 +119,9 @@ public final class NodeConfigReader {
         SessionLimits sessions = sessions(root.section("sessions"));
         Stream stream = stream(root.section("stream"));
         List<Permission> permissions = PermissionReader.read(root);
-        Tls tls = tls(root.sectionIfGiven("tls"), permissions, file);
+        Tls tls = tls(root.sectionIfGiven("tls"), permissions, paths);
         root.end();
+        outside.end();
 
         problems.throwIfAny();
         return new NodeConfig(
@@ -138,51 +142,17 @@ public final class NodeConfigReader {
                 stream,
                 tls,
                 instances,
-                threads);
+                threads,
+                network);
     }
 
-    private static @Nullable Node compose(String yaml, Path file) throws ConfigException {
-        LoadSettings settings = LoadSettings.builder()
-                .setLabel(file.toString())
-                .setUseMarks(true)
-                .build();
-        String accepted = "YAML with a node's configuration";
-        try {
-            // Inlines Compose, whose package is not exported on the module path.
-            return new Composer(settings, new ParserImpl(settings, new StreamReader(settings, yaml)))
-                    .getSingleNode()
-                    .orElse(null);
-        } catch (MarkedYamlEngineException e) {
-            String where = e.getProblemMark()
-                    .map(mark -> file + ":" + (mark.getLine() + 1) + ":" + (mark.getColumn() + 1))
-                    .orElse(file.toString());
-            throw new ConfigException(new Problem(where, "", "not YAML: " + e.getProblem(), accepted));
-        } catch (YamlEngineException e) {
-            throw new ConfigException(new Problem(file.toString(), "", "not YAML: " + e.getMessage(), accepted));
-        }
-    }
-
-    private static @Nullable Path dataDirectory(YamlSection root, Path file) {
-        return path(root, "data-directory", "the path of a directory", file);
-    }
-
-    static @Nullable Path path(YamlSection section, String key, String accepted, Path file) {
-        String text = section.text(key, Pattern.compile(".+"), accepted);
-        try {
-            return text == null ? null : PathText.inFile(file, text);
-        } catch (InvalidPathException e) {
-            section.reject(key, text, accepted + ": " + e.getReason());
-            return null;
-        }
-    }
-
-    private static @Nullable Tls tls(@Nullable YamlSection section, List<Permission> permissions, Path file) {
+    private static @Nullable Tls tls(@Nullable YamlSection section, List<Permission> permissions, ConfigPaths paths) {
         if (section == null) {
             return null;
         }
-        Path certificate = path(section, "certificate", "the path of the node's certificate in PEM", file);
-        Path key = path(section, "key", "the path of the node's private key in PEM (PKCS#8)", file);
-        Path trust = path(section, "trust", "the path of the trusted CA certificates in PEM", file);
+        Path certificate = paths.read(section, "certificate", "the path of the node's certificate in PEM");
+        Path key = paths.read(section, "key", "the path of the node's private key in PEM");
+        Path trust = paths.read(section, "trust", "the path of the trusted CA certificates in PEM");
         NodeConfig.ClientCertificates clients =
                 section.choice("client-certificates", NodeConfig.ClientCertificates.NONE);
         boolean isPossible = permissions.isEmpty() || clients == NodeConfig.ClientCertificates.REQUIRED;
@@ -198,20 +168,28 @@ public final class NodeConfigReader {
                 : new Tls(certificate, key, trust, clients, permissions);
     }
 
-    private static List<Member> members(YamlSection root, @Nullable String self) {
+    private static List<Member> members(YamlSection root, Set<String> nodes, Map<String, HostPort> external) {
         List<YamlSection> sections = root.sections(
                 "members", MAX_MEMBERS, "a list of 1 to 9 nodes, each with node, raft-address and client-address");
         if (sections == null) {
             return List.of();
         }
         List<Member> members = new ArrayList<>();
-        Set<String> nodes = new HashSet<>();
+
         Set<HostPort> addresses = new HashSet<>();
+        Set<HostPort> externals = new HashSet<>();
         for (YamlSection section : sections) {
             String node = section.text("node", NAME, NAME_RULE);
             HostPort raft = memberAddress(section, "raft-address", addresses);
             HostPort client = memberAddress(section, "client-address", addresses);
             HostPort http = section.has("http-address") ? memberAddress(section, "http-address", addresses) : null;
+            // An external address may equal the client address, for example if only some members are behind a port
+            // mapping.
+            HostPort outer =
+                    section.has("external-address") ? memberAddress(section, "external-address", externals) : null;
+            if (node != null && outer != null) {
+                external.put(node, outer);
+            }
             Role role = section.choice("role", Role.VOTER);
             section.end();
             if (node != null && !nodes.add(node)) {
@@ -224,13 +202,7 @@ public final class NodeConfigReader {
         if (!members.isEmpty() && members.stream().allMatch(member -> member.role() == Role.OBSERVER)) {
             sections.get(0).reject("role", "observer", "voter for at least one member");
         }
-        if (self != null && !nodes.isEmpty() && !nodes.contains(self)) {
-            root.reject(
-                    "node",
-                    self,
-                    "the id of one of the members: "
-                            + String.join(", ", nodes.stream().sorted().toList()));
-        }
+
         return members;
     }
 
@@ -239,8 +211,11 @@ public final class NodeConfigReader {
         if (address == null) {
             return null;
         }
-        if (address.host().equals("0.0.0.0") || address.host().equals("::")) {
-            section.reject(key, address, "an address that others can connect to, not a wildcard");
+        if (address.isWildcard()) {
+            section.reject(
+                    key,
+                    address,
+                    "an address that others can connect to, not a wildcard; to listen on all interfaces, set 'listen: 0.0.0.0'");
         } else if (!taken.add(address)) {
             section.reject(key, address, "an address that is used nowhere else in 'members'");
         }

@@ -47,6 +47,7 @@ public final class NodeConfigWriter {
                         .collect(Collectors.joining(", ", "[", "]")));
         lines.add("release", name(config.release()));
         members(lines, config);
+        listen(lines, config.network());
         arbiter(lines, config.arbiter());
         timeouts(lines, config.timeouts());
         lines.section("threads");
@@ -117,12 +118,22 @@ public final class NodeConfigWriter {
             lines.add("  - node", quoted(member.node()));
             lines.add("    raft-address", quoted(member.raftAddress().toString()));
             lines.add("    client-address", quoted(member.clientAddress().toString()));
-            if (member.httpAddress() != null) {
-                lines.add("    http-address", quoted(member.httpAddress().toString()));
-            }
+            lines.addIfSet("    http-address", member.httpAddress());
+            lines.addIfSet("    external-address", config.network().external().get(member.node()));
             if (member.role() != Role.VOTER) {
                 lines.add("    role", name(member.role()));
             }
+        }
+    }
+
+    /** Writes nothing by default, so that earlier versions can read the file. */
+    private static void listen(Lines lines, Network network) {
+        if (network.raft() != null || network.client() != null || network.http() != null || !network.tunnels()) {
+            lines.section("listen");
+            lines.addIfSet("  raft", network.raft());
+            lines.addIfSet("  client", network.client());
+            lines.addIfSet("  http", network.http());
+            lines.add("  tunnels", quoted(network.tunnels() ? "on" : "off"));
         }
     }
 
@@ -208,7 +219,7 @@ public final class NodeConfigWriter {
 
     /** Quotes a string, because other YAML parsers could read a bare name as a number, a boolean or null. */
     private static String quoted(String text) {
-        return "'" + text.replace("'", "''") + "'";
+        return "'" + Variables.escape(text).replace("'", "''") + "'";
     }
 
     private static final class Lines {
@@ -217,6 +228,12 @@ public final class NodeConfigWriter {
 
         void section(String name) {
             text.append(name).append(":\n");
+        }
+
+        void addIfSet(String key, @Nullable HostPort address) {
+            if (address != null) {
+                add(key, quoted(address.toString()));
+            }
         }
 
         void add(String key, Object value) {

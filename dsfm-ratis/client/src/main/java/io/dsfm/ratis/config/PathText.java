@@ -4,6 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Parses paths that no shell has expanded. An unexpanded {@code ~} or {@code $HOME} is almost certainly a mistake, and
@@ -28,8 +29,9 @@ public final class PathText {
         Path path = Path.of(text);
         for (int names = 1; names <= path.getNameCount(); names++) {
             Path part = path.isAbsolute() ? path.getRoot().resolve(path.subpath(0, names)) : path.subpath(0, names);
-            if (VARIABLE.matcher(part.getFileName().toString()).find() && !Files.exists(directory.resolve(part))) {
-                throw new InvalidPathException(text, "variables such as $HOME are not expanded here");
+            String mistake = mistake(part.getFileName().toString());
+            if (!mistake.isEmpty() && !Files.exists(directory.resolve(part))) {
+                throw new InvalidPathException(text, mistake);
             }
         }
         return directory.resolve(path).normalize();
@@ -42,6 +44,19 @@ public final class PathText {
     public static Path onCommandLine(String text) {
         requireNoHome(Path.of(""), text);
         return Path.of(text);
+    }
+
+    /** Says why a file name is probably not what its author meant; empty if it looks fine. */
+    private static String mistake(String name) {
+        if (VARIABLE.matcher(name).find()) {
+            return "variables such as $HOME are not expanded here; write ${env:HOME}, or ${node} for the node's name";
+        }
+        return IntStream.concat(
+                        name.codePoints().limit(1).filter(OddCharacters::isQuote),
+                        name.codePoints().filter(OddCharacters::isInvisible))
+                .mapToObj(odd -> "the path contains " + OddCharacters.name(odd))
+                .findFirst()
+                .orElse("");
     }
 
     private static void requireNoHome(Path directory, String text) {

@@ -3,7 +3,9 @@ package io.dsfm.ratis.config;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -23,24 +25,45 @@ final class YamlProblems {
     private final String file;
     private final List<Located> found = new ArrayList<>();
 
-    YamlProblems(String file) {
+    private final String yaml;
+    /** The sources of the nodes that are not from the file. */
+    private final Map<Node, String> sources = new IdentityHashMap<>();
+
+    YamlProblems(String file, String yaml) {
         this.file = file;
+        this.yaml = yaml;
+    }
+
+    /** Attributes a node's problems to a source other than the file. */
+    void locate(Node node, String source) {
+        sources.put(node, source);
+    }
+
+    /** Returns the node's source: the file and line, unless it was {@linkplain #locate located} elsewhere. */
+    String source(@Nullable Node node) {
+        int line = node == null ? 0 : line(node);
+        return sources.getOrDefault(node, line == 0 ? file : file + ":" + line);
+    }
+
+    boolean isEmpty() {
+        return found.isEmpty();
     }
 
     /** Adds a problem at a YAML node; null means the whole file. */
     void add(@Nullable Node node, String key, String found, String accepted) {
         int line = node == null ? 0 : line(node);
-        String where = line == 0 ? file : file + ":" + line;
-        this.found.add(new Located(line, new Problem(where, key, found, accepted)));
+        this.found.add(new Located(line, new Problem(source(node), key, found, accepted)));
     }
 
-    /** Throws the collected problems, sorted by line. */
+    /** Throws the collected problems, sorted by line, after any odd characters that may have caused them. */
     void throwIfAny() throws ConfigException {
         if (!found.isEmpty()) {
-            throw new ConfigException(found.stream()
+            List<Problem> problems = YamlFile.oddCharacters(yaml, file);
+            found.stream()
                     .sorted(Comparator.comparingInt(Located::line))
                     .map(Located::problem)
-                    .toList());
+                    .forEach(problems::add);
+            throw new ConfigException(problems);
         }
     }
 

@@ -3,14 +3,17 @@ package io.dsfm.ratis.config;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
@@ -32,10 +35,15 @@ final class YamlSection {
     private final Map<String, Node> values = new LinkedHashMap<>();
     private final Map<String, Node> keys = new LinkedHashMap<>();
     private final Set<String> known = new LinkedHashSet<>();
+    private final YamlValues outside;
+    /** The keys whose variables could not be expanded, which has been reported. */
+    private final Set<String> unexpanded = new HashSet<>();
+
     private boolean valid = true;
 
     /** Wraps {@code node}, which should be a mapping; null means an empty mapping. */
-    YamlSection(String path, @Nullable Node node, YamlProblems problems) {
+    YamlSection(String path, @Nullable Node node, YamlProblems problems, YamlValues outside) {
+        this.outside = outside;
         this.path = path;
         this.problems = problems;
         this.origin = node;
@@ -45,6 +53,23 @@ final class YamlSection {
             }
         } else if (node != null && !isNull(node)) {
             report(node, "", "found " + YamlProblems.describe(node), "a mapping, such as 'key: value'");
+        }
+        for (String key : outside.keysBelow(path)) {
+            keys.putIfAbsent(key, outside.literal(key, YamlValues.COMMAND_LINE));
+            Node replacement = outside.take(path + key);
+            if (replacement != null) {
+                values.put(key, replacement);
+            }
+        }
+        for (String key : List.copyOf(values.keySet())) {
+            Node expanded = outside.expand(values.get(key), path + key);
+            if (expanded == null) {
+                valid = false;
+                unexpanded.add(key);
+                values.remove(key);
+            } else {
+                values.put(key, expanded);
+            }
         }
     }
 
@@ -107,7 +132,7 @@ final class YamlSection {
             Node node = nodes.get(i);
             String place = key + "[" + i + "]";
             if (node instanceof MappingNode mapping && !mapping.getValue().isEmpty()) {
-                add(items, ofSection.apply(new YamlSection(path + place + ".", node, problems)));
+                add(items, ofSection.apply(new YamlSection(path + place + ".", node, problems, outside)));
             } else {
                 String text = matching(node, place, form, accepted);
                 add(items, text == null ? null : ofText.apply(text));
@@ -146,7 +171,8 @@ final class YamlSection {
                 report(node, key, "found the key '" + key + "'", acceptedKeys);
                 return;
             }
-            String text = scalar(values.get(key), key, "a string, a number or a boolean");
+            Node value = values.get(key);
+            String text = value == null ? null : scalar(value, key, "a string, a number or a boolean");
             if (text != null) {
                 texts.put(key, text);
             }
@@ -161,11 +187,21 @@ final class YamlSection {
         Node node = required(key, accepted);
         String text = node == null ? null : scalar(node, key, accepted);
         try {
+            // The JDK would report such a host as unknown, and only once another node dials it.
+            if (text != null && OddCharacters.indexIn(text) >= 0) {
+                report(node, key, "found '" + text + "'", accepted);
+                return null;
+            }
             return text == null ? null : HostPort.parse(text);
         } catch (IllegalArgumentException e) {
             report(node, key, "found '" + text + "'", accepted);
             return null;
         }
+    }
+
+    /** Whether the value was given on the command line. */
+    boolean isFromCommandLine(String key) {
+        return problems.source(values.get(key)).equals(YamlValues.COMMAND_LINE);
     }
 
     /** Whether the key is present, with or without a value. */
@@ -251,9 +287,19 @@ final class YamlSection {
         return optional(key) instanceof ScalarNode scalar && scalar.getValue().equals(text);
     }
 
+    /** Like {@link #section(String)}, but a string stands for a section with only the key {@code shorthand}. */
+    YamlSection section(String key, String shorthand) {
+        if (!(optional(key) instanceof ScalarNode scalar)) {
+            return section(key);
+        }
+        YamlSection section = new YamlSection(path + key + ".", null, problems, outside);
+        section.values.putIfAbsent(shorthand, scalar);
+        return section;
+    }
+
     /** Returns the section under {@code key}, or an empty section if the key is absent. */
     YamlSection section(String key) {
-        return new YamlSection(path + key + ".", optional(key), problems);
+        return new YamlSection(path + key + ".", optional(key), problems, outside);
     }
 
     /**
@@ -261,7 +307,7 @@ final class YamlSection {
      */
     @Nullable
     YamlSection sectionIfGiven(String key) {
-        return isGiven(key) ? new YamlSection(path + key + ".", values.get(key), problems) : null;
+        return isGiven(key) ? new YamlSection(path + key + ".", values.get(key), problems, outside) : null;
     }
 
     /** Reads a required list of sections. Records a problem and returns null if it is missing or too long. */
@@ -273,7 +319,7 @@ final class YamlSection {
         }
         List<YamlSection> sections = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
-            sections.add(new YamlSection(path + key + "[" + i + "].", nodes.get(i), problems));
+            sections.add(new YamlSection(path + key + "[" + i + "].", nodes.get(i), problems, outside));
         }
         return sections;
     }
@@ -302,13 +348,31 @@ final class YamlSection {
         if (node == null) {
             return null;
         }
+        if (node instanceof ScalarNode scalar && isFromCommandLine(key)) {
+            node = new SequenceNode(
+                    Tag.SEQ,
+                    Arrays.stream(scalar.getValue().split(",", -1))
+                            .map(item -> outside.literal(item, YamlValues.COMMAND_LINE))
+                            .toList(),
+                    FlowStyle.FLOW);
+        }
         if (!(node instanceof SequenceNode sequence)
                 || sequence.getValue().isEmpty()
                 || sequence.getValue().size() > most) {
             report(node, key, "found " + YamlProblems.describe(node), accepted);
             return null;
         }
-        return sequence.getValue();
+        List<Node> items = new ArrayList<>();
+        for (int i = 0; i < sequence.getValue().size(); i++) {
+            String place = path + key + "[" + i + "]";
+            add(
+                    items,
+                    outside.expand(
+                            Objects.requireNonNullElse(
+                                    outside.take(place), sequence.getValue().get(i)),
+                            place));
+        }
+        return items;
     }
 
     private @Nullable Node optional(String key) {
@@ -319,7 +383,7 @@ final class YamlSection {
 
     private @Nullable Node required(String key, String accepted) {
         Node node = optional(key);
-        if (node == null) {
+        if (node == null && !unexpanded.contains(key)) {
             report(values.getOrDefault(key, origin), key, "is missing", accepted);
         }
         return node;

@@ -184,6 +184,11 @@ public final class NodeTls {
                 .orElseThrow();
     }
 
+    /** Returns why this node's certificates prevent new connections, or null if they do not. Does not block. */
+    public @Nullable String connectionProblem() {
+        return Instant.now().isAfter(expiry()) ? "its certificate has expired: expired=" + expiry() : null;
+    }
+
     /** Logs a warning if the certificate expires soon. Renewal needs a new file and a restart. */
     public void warnOfExpiry() {
         Instant expiry = expiry();

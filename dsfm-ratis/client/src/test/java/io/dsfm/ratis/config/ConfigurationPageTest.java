@@ -112,6 +112,8 @@ final class ConfigurationPageTest {
         NodeConfig config = NodeConfigReader.parse(example() + "tls: {certificate: a, key: b, trust: c}\n", FILE);
         Map<String, String> defaults = new LinkedHashMap<>();
         defaults.put("members.role", NodeConfigWriter.name(config.self().role())); // written only for observers
+        defaults.put(
+                "listen.tunnels", config.network().tunnels() ? "on" : "off"); // written only with other listen settings
         String section = "";
         for (String line : NodeConfigWriter.format(config).lines().toList()) {
             String[] parts = line.strip().split(": ?", 2);

@@ -2,31 +2,74 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns if a node accepts unauthenticated connections from other machines. */
+/** Warns if a node accepts unauthenticated connections from other machines, or none at all by accident. */
 final class ExposureCheck {
 
     private static final Logger LOG = LoggerFactory.getLogger(ExposureCheck.class);
 
+    /** Debian and Ubuntu map the machine's own name to this address. */
+    private static final String DEBIAN_ALIAS = "127.0.1.1";
+
     private ExposureCheck() {}
 
     static void warn(NodeConfig config) {
-        String text = describe(config);
-        if (!text.isEmpty()) {
-            LOG.warn("{}: node={}, group={}", text, config.node(), config.group());
+        for (String text : List.of(describe(config), describeLoopback(config, ExposureCheck::resolve))) {
+            if (!text.isEmpty()) {
+                LOG.warn("{}: node={}, group={}", text, config.node(), config.group());
+            }
         }
+    }
+
+    /**
+     * The warning for a node that listens on loopback only because its advertised host resolves to it; empty if there is
+     * none. This is not an error, because a local proxy may accept the connections.
+     */
+    static String describeLoopback(NodeConfig config, Function<String, @Nullable InetAddress> resolver) {
+        List<HostPort> bound = new ArrayList<>();
+        if (config.network().raft() == null) {
+            bound.add(config.self().raftAddress());
+        }
+        if (config.network().client() == null) {
+            bound.add(config.self().clientAddress());
+        }
+        for (HostPort address : bound) {
+            InetAddress own = resolver.apply(address.host());
+            if (own == null || !own.isLoopbackAddress()) {
+                continue;
+            }
+            boolean isDebianAlias =
+                    own.getHostAddress().equals(DEBIAN_ALIAS) && !address.host().equals(DEBIAN_ALIAS);
+            if (isDebianAlias
+                    || config.members().stream()
+                            .map(member -> resolver.apply(member.raftAddress().host()))
+                            .anyMatch(other -> other == null || !other.isLoopbackAddress())) {
+                return "other machines cannot connect, because " + address + " is the loopback address "
+                        + own.getHostAddress()
+                        + " on this machine; set 'listen: 0.0.0.0', or correct the address or /etc/hosts";
+            }
+        }
+        return "";
+    }
+
+    private static @Nullable InetAddress resolve(String host) {
+        return new InetSocketAddress(host, 0).getAddress();
     }
 
     /** The warning, or empty if there is none. */
     static String describe(NodeConfig config) {
         NodeConfig.Tls tls = config.tls();
-        NodeConfig.Member self = config.self();
+        NodeConfig.Member self = config.listening();
         if (tls == null) {
             List<HostPort> open = nonLoopback(self.raftAddress(), self.clientAddress());
             return open.isEmpty()

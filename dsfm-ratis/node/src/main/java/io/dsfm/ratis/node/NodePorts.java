@@ -45,7 +45,7 @@ final class NodePorts {
                 parts.log.directory(), () -> backupOrigin(parts), () -> durableCommitIndex(parts), BACKUP_TIMEOUT);
         backups = sender;
         NodeBackend backend = new NodeBackend(parts, status, sender, compatibility);
-        HostPort address = config.self().clientAddress();
+        HostPort address = config.listening().clientAddress();
         Transport clients = parts.surroundings.clients();
         try {
             Gateway opened = new Gateway(
@@ -64,7 +64,7 @@ final class NodePorts {
     }
 
     private void openHttp(NodeParts parts, StatusReader status) throws ConfigException {
-        HostPort address = parts.config.self().httpAddress();
+        HostPort address = parts.config.listening().httpAddress();
         if (address == null) {
             return;
         }

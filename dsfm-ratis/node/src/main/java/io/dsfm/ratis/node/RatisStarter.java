@@ -72,7 +72,7 @@ final class RatisStarter {
                 throw new ConfigException(new Problem(
                         "configuration",
                         "raft-address of " + config.node(),
-                        "found " + config.self().raftAddress() + ", but cannot listen there: "
+                        "found " + config.listening().raftAddress() + ", but cannot listen there: "
                                 + DiskFault.rootCause(e).getMessage(),
                         "an address of this machine with a port that is free"));
             }

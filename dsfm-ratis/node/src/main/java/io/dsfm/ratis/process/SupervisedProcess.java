@@ -33,11 +33,12 @@ public final class SupervisedProcess {
 
     /** Starts a process in the directory of {@code log}, and appends all its output to that file. */
     public static SupervisedProcess start(List<String> command, Path log) throws IOException {
-        return new SupervisedProcess(new ProcessBuilder(command)
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(log.toAbsolutePath().getParent().toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(Redirect.appendTo(log.toFile()))
-                .start());
+                .redirectOutput(Redirect.appendTo(log.toFile()));
+        builder.environment().remove("DSFM_NODE"); // it would override the name in a child node's configuration
+        return new SupervisedProcess(builder.start());
     }
 
     /** Starts a process whose standard output the caller reads, and appends its standard error to {@code log}. */

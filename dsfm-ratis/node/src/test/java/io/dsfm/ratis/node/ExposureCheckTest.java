@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -39,5 +42,47 @@ final class ExposureCheckTest {
                 Path.of("n1.yaml"));
 
         assertThat(ExposureCheck.describe(config)).isEqualTo(said == null ? "" : said);
+    }
+
+    @Test
+    void judgesTheListenAddressRatherThanTheAdvertisedOne() throws ConfigException {
+        assertThat(ExposureCheck.describe(config("127.0.0.1", "127.0.0.1", "listen: 0.0.0.0")))
+                .contains("0.0.0.0:8001");
+        assertThat(ExposureCheck.describe(config("192.0.2.7", "192.0.2.8", "listen: 127.0.0.1")))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        debian    | 192.0.2.8 | ''                | true
+        debian    | debian    | ''                | true
+        localhost | 192.0.2.8 | ''                | true
+        debian    | 192.0.2.8 | listen: 0.0.0.0   | false
+        localhost | localhost | ''                | false
+        192.0.2.7 | 192.0.2.8 | ''                | false
+        """)
+    void warnsIfItListensOnLoopbackByAccident(String own, String other, String more, boolean warns)
+            throws ConfigException {
+        Map<String, String> hosts = Map.of("debian", "127.0.1.1", "localhost", "127.0.0.1");
+
+        String warning = ExposureCheck.describeLoopback(
+                config(own, other, more),
+                host -> new InetSocketAddress(hosts.getOrDefault(host, host), 0).getAddress());
+
+        assertThat(warning.contains("set 'listen: 0.0.0.0'")).isEqualTo(warns);
+    }
+
+    private static NodeConfig config(String own, String other, String more) throws ConfigException {
+        return NodeConfigReader.parse("""
+            group: g
+            node: n1
+            data-directory: d
+            application: a
+            variants: [v]
+            members:
+              - {node: n1, raft-address: '%s:7001', client-address: '%s:8001'}
+              - {node: n2, raft-address: '%s:7002', client-address: '%s:8002'}
+            %s
+            """.formatted(own, own, other, other, more), Path.of("n1.yaml"));
     }
 }

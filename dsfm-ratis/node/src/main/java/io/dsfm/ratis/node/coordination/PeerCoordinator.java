@@ -181,7 +181,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
                 others.put(member.node(), MembershipTracker.address(member.raftAddress()));
             }
         }
-        HostPort here = config.self().raftAddress();
+        HostPort here = config.listening().raftAddress();
         InetSocketAddress bind = new InetSocketAddress(here.host(), here.port());
         return new PeerSockets(
                 config.group(), config.node(), membersDigest, bind, others, REPLY_TIMEOUT, tls, eventLoops);

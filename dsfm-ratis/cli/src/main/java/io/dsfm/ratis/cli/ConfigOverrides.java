@@ -1,0 +1,88 @@
+package io.dsfm.ratis.cli;
+
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.config.Overrides;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * The option that overrides values of a node's configuration file. Every command reads such a file through this class.
+ *
+ * <p>Threading: the main thread.
+ */
+final class ConfigOverrides {
+
+    @Spec
+    private CommandSpec spec;
+
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "Override a value in the configuration file, such as node=n2 or tls.key=n2.key. Can be repeated.")
+    private List<String> settings = new ArrayList<>();
+
+    /** Overrides a value, like a final {@code --set}. */
+    void set(String key, String value) {
+        settings.add(key + "=" + value);
+    }
+
+    /** Reads the configuration of one node. */
+    NodeConfig read(Path file) throws ConfigException {
+        return read(file, true);
+    }
+
+    /** Reads a configuration. Unless {@code needsNode}, it does not have to name a node. */
+    NodeConfig read(Path file, boolean needsNode) throws ConfigException {
+        Map<String, String> values = new HashMap<>();
+        for (String setting : settings) {
+            int equals = setting.indexOf('=');
+            if (equals < 1) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "invalid --set: found '" + setting + "'; accepted: KEY=VALUE, such as node=n2");
+            }
+            values.put(setting.substring(0, equals), setting.substring(equals + 1));
+        }
+        return NodeConfigReader.read(
+                file, new Overrides(((Dsfm) spec.root().userObject()).environment(), values, needsNode));
+    }
+
+    /** Reads the configuration of one node, or returns null if no file is given. */
+    @Nullable
+    NodeConfig readIfGiven(@Nullable Path file) throws ConfigException {
+        if (file == null) {
+            requireNone();
+            return null;
+        }
+        return read(file);
+    }
+
+    /** Fails if values were given, for a command line without a file to apply them to. */
+    void requireNone() {
+        if (!settings.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "--set requires --config FILE");
+        }
+    }
+
+    /** Returns the arguments that make a child process read the file in the same way. */
+    List<String> arguments(@Nullable Path file) {
+        return file == null
+                ? List.of()
+                : Stream.concat(
+                                Stream.of("--config=" + file.toAbsolutePath()),
+                                settings.stream().map(setting -> "--set=" + setting))
+                        .toList();
+    }
+}

@@ -1,0 +1,41 @@
+package io.dsfm.ratis.config;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The network settings that are not part of the group's membership, and so can change with a restart.
+ *
+ * <p>Threading: immutable.
+ *
+ * @param raft the listen address of the Raft port; null for the node's {@code raft-address}
+ * @param client the listen address of the client port; null for the node's {@code client-address}
+ * @param http the listen address of the HTTP port; null for the node's {@code http-address}
+ * @param tunnels whether clients may reach other members through this node's client port
+ * @param external the members' addresses for clients outside the group's network, by node id
+ */
+public record Network(
+        @Nullable HostPort raft,
+        @Nullable HostPort client,
+        @Nullable HostPort http,
+        boolean tunnels,
+        Map<String, HostPort> external) {
+
+    /** Listens at the advertised addresses. */
+    public static final Network DEFAULT = new Network(null, null, null, true, Map.of());
+
+    /** Copies the map. */
+    public Network {
+        external = Map.copyOf(external);
+    }
+
+    /** Returns the node's entry with its listen addresses in place of the advertised ones. */
+    public NodeConfig.Member listening(NodeConfig.Member self) {
+        return new NodeConfig.Member(
+                self.node(),
+                raft == null ? self.raftAddress() : raft,
+                client == null ? self.clientAddress() : client,
+                http == null ? self.httpAddress() : http,
+                self.role());
+    }
+}

@@ -1,0 +1,55 @@
+package io.dsfm.ratis.config;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A mutable copy of the components that the {@code with} methods of {@link NodeConfig} replace. */
+final class NodeConfigCopy {
+
+    List<NodeConfig.Member> members;
+    NodeConfig.Release release;
+    NodeConfig.Arbitration arbiter;
+    NodeConfig.Limits limits;
+    NodeConfig.Stream stream;
+    NodeConfig.@Nullable Tls tls;
+    List<InstanceProfile> instances;
+    NodeConfig.Threads threads;
+    Network network;
+
+    private NodeConfigCopy(NodeConfig original) {
+        members = original.members();
+        release = original.release();
+        arbiter = original.arbiter();
+        limits = original.limits();
+        stream = original.stream();
+        tls = original.tls();
+        instances = original.instances();
+        threads = original.threads();
+        network = original.network();
+    }
+
+    /** Returns the configuration with the given change. */
+    static NodeConfig of(NodeConfig original, Consumer<NodeConfigCopy> change) {
+        NodeConfigCopy copy = new NodeConfigCopy(original);
+        change.accept(copy);
+        return new NodeConfig(
+                original.group(),
+                original.node(),
+                original.dataDirectory(),
+                copy.members,
+                original.application(),
+                NodeConfig.variantsOf(copy.instances),
+                copy.release,
+                copy.arbiter,
+                original.timeouts(),
+                copy.limits,
+                original.snapshots(),
+                original.sessions(),
+                copy.stream,
+                copy.tls,
+                copy.instances,
+                copy.threads,
+                copy.network);
+    }
+}
