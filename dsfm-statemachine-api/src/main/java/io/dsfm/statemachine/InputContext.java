@@ -40,4 +40,14 @@ public interface InputContext {
     default boolean isReplay() {
         return false;
     }
+
+    /**
+     * The specification version whose rules apply to this input. It is below the provider's own version only if the
+     * provider {@linkplain StateMachineProvider#minSpecificationVersion executes earlier versions}.
+     *
+     * <p>DSFM and the test kit implement this method. The default throws {@link UnsupportedOperationException}.
+     */
+    default int activeVersion() {
+        throw new UnsupportedOperationException("this context does not implement activeVersion: " + getClass());
+    }
 }

@@ -111,7 +111,7 @@ public interface StateMachine {
      * to the same state. Called only if {@link StateMachineProvider#readsSnapshotsOf} returns true for that version.
      * Scheduled timers are kept.
      *
-     * @param specificationVersion the version that wrote the snapshot, which differs from this instance's version
+     * @param specificationVersion the version that wrote the snapshot, which differs from the active version
      * @param in as in {@link #restoreSnapshot(InputStream)}
      * @throws IOException as in {@link #restoreSnapshot(InputStream)}
      */
@@ -120,11 +120,24 @@ public interface StateMachine {
     }
 
     /**
+     * Announces the version whose rules and formats apply to all later calls. Implement it if queries, snapshots or
+     * digests differ between the versions that the provider {@linkplain StateMachineProvider#minSpecificationVersion
+     * executes}. A new instance starts at the provider's own version.
+     *
+     * <p>DSFM calls this method when the group activates a version, when an activation is rolled back, and before it
+     * restores a snapshot of another version. Results wait for it, so it must not scan the state. Switching to a later
+     * version and straight back must leave the state unchanged.
+     *
+     * @param version the same value that {@link InputContext#activeVersion} returns from now on
+     */
+    default void onActiveVersion(int version) {}
+
+    /**
      * Returns a canonical digest of the whole state. Equal states must have equal digests in every variant. States that
      * could ever produce different outputs must have different digests, with overwhelming probability.
      *
-     * <p>A node calls this method every 1,000 inputs, and the test kit after every input. If the state is large,
-     * maintain the digest incrementally, for example with {@link Digest64}.
+     * <p>A node calls this method every 1,000 inputs by default, and less often if it is slow. The test kit calls it
+     * after every input. If the state is large, maintain the digest incrementally, for example with {@link Digest64}.
      *
      * @return any 64-bit value
      */

@@ -29,8 +29,30 @@ public interface StateMachineProvider {
     int specificationVersion();
 
     /**
+     * The oldest version whose rules this build can also execute. A group that runs any version from this one up to
+     * {@link #specificationVersion} can install the build by a rolling restart, and activate a later version without
+     * converting its state.
+     *
+     * <p>While an earlier version is active, the outputs, answers, digests and snapshots must equal those of the builds
+     * of that version. See {@link InputContext#activeVersion} and {@link StateMachine#onActiveVersion}.
+     */
+    default int minSpecificationVersion() {
+        return specificationVersion();
+    }
+
+    /**
+     * Whether the group may go back to {@code earlierVersion} after a later one has been active. Return true only if
+     * {@link StateMachine#onActiveVersion} drops all state that a snapshot of that version cannot hold.
+     *
+     * @param earlierVersion a version that this build executes
+     */
+    default boolean canDowngradeTo(int earlierVersion) {
+        return false;
+    }
+
+    /**
      * Whether {@link StateMachine#restoreSnapshot(int, java.io.InputStream)} can convert snapshots of
-     * {@code otherVersion}. A group that has data can switch to this version only if its snapshots can be converted.
+     * {@code otherVersion}. Not needed for the versions that this build {@linkplain #minSpecificationVersion executes}.
      */
     default boolean readsSnapshotsOf(int otherVersion) {
         return false;

@@ -130,7 +130,7 @@ final class StatusTable {
                 instance.getState().isEmpty() ? NONE : instance.getState(),
                 instance.getAppliedIndex(),
                 instance.getSequence(),
-                HexFormat.of().toHexDigits(instance.getDigest()),
+                instance.getDigest() == 0 ? "-" : HexFormat.of().toHexDigits(instance.getDigest()),
                 instance.getWins(),
                 instance.getDuplicates(),
                 instance.getWins() == 0 ? NONE : micros(instance.getLeadMedianNanos()),

@@ -186,9 +186,21 @@ public final class NodeClient implements AutoCloseable {
 
     /** Checks whether this node could switch to another application version, by trying it on a copy of its state. */
     public CompletableFuture<VersionTried> tryVersion(int version) {
+        return tryVersion(version, false);
+    }
+
+    /**
+     * Like {@link #tryVersion(int)}.
+     *
+     * @param keepStandby whether a copy that runs on the new build stays for a while, so that an activation can switch
+     *     to it without a pause
+     */
+    public CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby) {
         return ask(id -> ClientFrame.newBuilder()
-                        .setTryVersion(
-                                TryVersion.newBuilder().setCorrelationId(id).setVersion(version)))
+                        .setTryVersion(TryVersion.newBuilder()
+                                .setCorrelationId(id)
+                                .setVersion(version)
+                                .setKeepStandby(keepStandby)))
                 .thenApply(NodeFrame::getVersionTried);
     }
 

@@ -113,15 +113,19 @@ public final class DataDirectory implements AutoCloseable {
      * @param available all installed versions
      */
     public static int version(NodeConfig config, int own, Set<Integer> available) throws DamagedDataException {
+        int stored = storedVersion(config, own);
+        return available.contains(stored) ? stored : own;
+    }
+
+    /** Returns the application version of the stored data, or {@code own} if there is none. */
+    static int storedVersion(NodeConfig config, int own) throws DamagedDataException {
         try {
-            if (Files.exists(config.dataDirectory().resolve(DataIdentity.FILE))) {
-                int stored = DataIdentity.read(config.dataDirectory()).specificationVersion();
-                return available.contains(stored) ? stored : own;
-            }
+            return Files.exists(config.dataDirectory().resolve(DataIdentity.FILE))
+                    ? DataIdentity.read(config.dataDirectory()).specificationVersion()
+                    : own;
         } catch (IOException e) {
             return own; // open() will report the error
         }
-        return own;
     }
 
     /** Runs the checks of {@link #open} that need no writes, so that a node can fail before its warm-up. */
@@ -279,7 +283,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private static String upgrade(DataIdentity stored, DataIdentity own) {
-        return "; to upgrade this data, keep version " + stored.specificationVersion()
+        if (stored.specificationVersion() > own.specificationVersion()) {
+            return "; the group has activated version " + stored.specificationVersion()
+                    + ", so start this node with a build of that version";
+        }
+        return "; to upgrade this data, use a build whose minSpecificationVersion is " + stored.specificationVersion()
+                + ", or keep version " + stored.specificationVersion()
                 + " in 'variants', add version " + own.specificationVersion()
                 + " with 'role: shadow', start the nodes, and then run 'dsfm activate " + own.specificationVersion()
                 + "'";

@@ -23,6 +23,16 @@ record ExternalVariant(String variant, StateMachineProvider model) implements St
     }
 
     @Override
+    public int minSpecificationVersion() {
+        return model.minSpecificationVersion();
+    }
+
+    @Override
+    public boolean canDowngradeTo(int earlierVersion) {
+        return model.canDowngradeTo(earlierVersion);
+    }
+
+    @Override
     public StateMachine create() {
         throw new IllegalStateException("this variant runs only as an external command: variant=" + variant);
     }

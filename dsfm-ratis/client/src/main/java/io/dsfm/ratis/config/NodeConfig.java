@@ -356,8 +356,15 @@ public record NodeConfig(
      * @param dispute what to do on a divergence without a majority
      * @param stall an instance is quarantined if its output is this much later than another instance's; 100 ms to 1 h,
      *     default 10 s
+     * @param digestInterval the minimum number of inputs between two comparisons of the instances' states; 1 to
+     *     1,000,000,000, default 1,000
      */
-    public record Arbitration(String policy, Dispute dispute, Duration stall) {
+    public record Arbitration(String policy, Dispute dispute, Duration stall, int digestInterval) {
+
+        /** Uses the default digest interval. */
+        public Arbitration(String policy, Dispute dispute, Duration stall) {
+            this(policy, dispute, stall, 1_000);
+        }
 
         /** The defaults. */
         public static final Arbitration DEFAULT = new Arbitration("earliest", Dispute.HALT, Duration.ofSeconds(10));

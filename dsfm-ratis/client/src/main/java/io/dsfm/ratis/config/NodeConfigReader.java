@@ -232,7 +232,8 @@ public final class NodeConfigReader {
         Arbitration arbiter = new Arbitration(
                 policy,
                 section.choice("dispute", defaults.dispute()),
-                section.duration("stall", Duration.ofMillis(100), Duration.ofHours(1), defaults.stall()));
+                section.duration("stall", Duration.ofMillis(100), Duration.ofHours(1), defaults.stall()),
+                (int) section.count("digest-interval", 1, 1_000_000_000, defaults.digestInterval()));
         section.end();
         return arbiter;
     }

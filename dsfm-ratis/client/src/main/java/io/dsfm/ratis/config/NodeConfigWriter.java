@@ -142,6 +142,9 @@ public final class NodeConfigWriter {
         lines.add("  policy", quoted(arbiter.policy()));
         lines.add("  dispute", name(arbiter.dispute()));
         lines.add("  stall", DurationText.format(arbiter.stall()));
+        if (arbiter.digestInterval() != Arbitration.DEFAULT.digestInterval()) { // older nodes reject the key
+            lines.add("  digest-interval", arbiter.digestInterval());
+        }
     }
 
     private static void timeouts(Lines lines, Timeouts timeouts) {

@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves the application and variants named in a configuration to their providers. */
@@ -33,12 +31,11 @@ public final class VariantCheck {
 
         /** Returns the application version to start with; see {@link DataDirectory#version}. */
         public int version(NodeConfig config) throws DamagedDataException {
-            return DataDirectory.version(
-                    config,
-                    full.get(0).specificationVersion(),
-                    Stream.concat(full.stream(), shadows.stream())
-                            .map(StateMachineProvider::specificationVersion)
-                            .collect(Collectors.toSet()));
+            int own = full.get(0).specificationVersion();
+            int stored = DataDirectory.storedVersion(config, own);
+            boolean isInstalled = full.stream().allMatch(provider -> executes(provider, stored))
+                    || shadows.stream().anyMatch(provider -> executes(provider, stored));
+            return isInstalled ? stored : own;
         }
     }
 
@@ -126,7 +123,7 @@ public final class VariantCheck {
         List<StateMachineProvider> chosen = check.choose(
                 data.application(), names.stream().map(InstanceProfile::of).toList(), where);
         for (StateMachineProvider provider : chosen) {
-            if (provider.specificationVersion() != data.specificationVersion()) {
+            if (!executes(provider, data.specificationVersion())) {
                 check.problems.add(new Problem(
                         where,
                         "variants",
@@ -166,7 +163,17 @@ public final class VariantCheck {
         if (provider.specificationVersion() < 1) {
             problems.add(new Problem(
                     where, "specificationVersion", "found " + provider.specificationVersion(), "a number from 1"));
+        } else if (provider.minSpecificationVersion() < 1 || !executes(provider, provider.specificationVersion())) {
+            problems.add(new Problem(
+                    where,
+                    "minSpecificationVersion",
+                    "found " + provider.minSpecificationVersion(),
+                    "1 to " + provider.specificationVersion() + ", the specificationVersion"));
         }
+    }
+
+    private static boolean executes(StateMachineProvider provider, int version) {
+        return provider.minSpecificationVersion() <= version && version <= provider.specificationVersion();
     }
 
     /**

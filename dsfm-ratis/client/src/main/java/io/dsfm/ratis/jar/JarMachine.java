@@ -58,6 +58,11 @@ class JarMachine implements StateMachine {
     }
 
     @Override
+    public void onActiveVersion(int version) {
+        contextLoader.run(() -> machine.onActiveVersion(version));
+    }
+
+    @Override
     public long digest() {
         return contextLoader.call(machine::digest);
     }

@@ -107,6 +107,16 @@ public final class VariantJar implements StateMachineProvider {
     }
 
     @Override
+    public int minSpecificationVersion() {
+        return provider.minSpecificationVersion();
+    }
+
+    @Override
+    public boolean canDowngradeTo(int earlierVersion) {
+        return contextLoader.call(() -> provider.canDowngradeTo(earlierVersion));
+    }
+
+    @Override
     public boolean readsSnapshotsOf(int otherVersion) {
         return contextLoader.call(() -> provider.readsSnapshotsOf(otherVersion));
     }

@@ -81,7 +81,8 @@ public class SnapshotBenchmark {
     @Benchmark
     public long takeOver() throws IOException {
         StateMachine next = new FeeProvider.Second().create();
-        StateTransfer.run(full, MatchingApplication.SPECIFICATION_VERSION, next, FeeProvider.VERSION);
+        StateTransfer.run(
+                full, MatchingApplication.SPECIFICATION_VERSION, new FeeProvider.Second(), next, FeeProvider.VERSION);
         return next.digest();
     }
 

@@ -6,11 +6,12 @@ import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the state machine of a {@link Replica} and swaps it on a version change. The previous machine is retained as
- * long as a rollback could return to it.
+ * Holds the state machine of a {@link Replica} and its active version. On a version change, a machine that executes
+ * both versions switches in place. Any other is replaced, and retained as long as a rollback could return to it.
  *
  * <p>Threading: the replica's thread.
  *
@@ -29,7 +30,10 @@ final class MachineSlot {
     /** The machine before a version change, until the log confirms or cancels the change. */
     private @Nullable Replaced unsettled;
 
-    /** A machine that was replaced by the entry at {@code index}. */
+    /** The machine whose switch in place the current rollback has undone, and which has yet to be told. */
+    private @Nullable StateMachine switchedBack;
+
+    /** A machine and the version that it ran until the entry at {@code index}. */
     private record Replaced(StateMachine machine, int version, long index) {}
 
     MachineSlot(StateMachine machine, int version, Versions versions) {
@@ -70,6 +74,7 @@ final class MachineSlot {
 
     void versions(Versions others) {
         versions = others;
+        others.onSwitchedInPlace(version);
     }
 
     /** Whether a version change awaits the {@link Input.Running} that confirms or cancels it. */
@@ -101,6 +106,10 @@ final class MachineSlot {
             return;
         }
         boolean isConfirmed = expected != before.version;
+        if (before.machine == machine) {
+            settleInPlace(before, isConfirmed, undo);
+            return;
+        }
         StateMachine next = machine;
         int nextVersion = version;
         Replaced unused = isConfirmed ? before : new Replaced(next, nextVersion, index);
@@ -119,6 +128,58 @@ final class MachineSlot {
             });
         } else {
             discard(unused);
+        }
+    }
+
+    private void settleInPlace(Replaced before, boolean isConfirmed, UndoLog undo) {
+        if (!isConfirmed && before.version > version) {
+            throw new ExecutionException(
+                    "the leader cancelled the downgrade to version " + version + " after this instance had applied it",
+                    new VersionException(before.version));
+        }
+        unsettled = null;
+        if (undo.isRecording()) {
+            undo.record(() -> unsettled = before);
+        }
+        if (!isConfirmed) {
+            switchInPlace(before.version, undo);
+        }
+    }
+
+    private void switchInPlace(int to, UndoLog undo) {
+        int from = version;
+        version = to;
+        versions.onSwitchedInPlace(to);
+        announceVersion();
+        if (undo.isRecording()) {
+            undo.record(() -> {
+                version = from;
+                versions.onSwitchedInPlace(from);
+                switchedBack = machine;
+            });
+        }
+    }
+
+    private void announceVersion() {
+        try {
+            machine.onActiveVersion(version);
+        } catch (MachineLostException e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new ExecutionException("the state machine threw in onActiveVersion(" + version + ")", e);
+        }
+    }
+
+    /**
+     * Rolls the machine back after the undo log has. Its inputs are reverted first, under the version that executed
+     * them.
+     */
+    void revertTo(long point) {
+        boolean isSwitchedBack = switchedBack == machine;
+        switchedBack = null;
+        Objects.requireNonNull(revertible).revertTo(point);
+        if (isSwitchedBack) {
+            announceVersion();
         }
     }
 
@@ -183,17 +244,21 @@ final class MachineSlot {
     }
 
     /**
-     * Migrates the machine's state to another version. Sessions, cached responses and timers are unaffected. If the new
+     * Switches to another version. Sessions, cached responses and timers are unaffected. If the new
      * version rejects the state, nothing changes.
      *
      * @throws VersionException if the version is not installed
      */
-    void activate(Input.Activate activate, InputContext context, UndoLog undo) {
+    void activate(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
         requireVersion(activate.from());
         if (version == activate.to()) {
             return;
         }
         Replaced before = new Replaced(machine, version, context.index());
+        if (versions.canSwitchInPlace(version, activate.to())) {
+            activateInPlace(before, activate.to(), undo);
+            return;
+        }
         StateMachine next = convert(activate, context);
         if (next == null) {
             if (replaced.stream().anyMatch(one -> one.version == activate.to())) {
@@ -223,10 +288,30 @@ final class MachineSlot {
         }
     }
 
+    private void activateInPlace(Replaced before, int to, UndoLog undo) {
+        if (to < version) {
+            undo.clear(); // a downgrade may drop state; roll back by snapshot only
+            forgetBefore(Long.MAX_VALUE);
+        }
+        Replaced unsettledBefore = unsettled;
+        unsettled = before;
+        if (unsettledBefore != null && unsettledBefore.machine != machine) {
+            undo.clear(); // a rollback would need the machine that is discarded here
+            forgetBefore(Long.MAX_VALUE);
+            discard(unsettledBefore);
+        }
+        if (undo.isRecording()) {
+            undo.record(() -> unsettled = unsettledBefore);
+        }
+        switchInPlace(to, undo);
+    }
+
     /** Returns null if the new version rejects the state. */
-    private @Nullable StateMachine convert(Input.Activate activate, InputContext context) {
+    private @Nullable StateMachine convert(Input.Activate activate, ReplicaCursor context) {
         try {
-            return versions.convert(machine, activate.from(), activate.to());
+            EntryId entry = new EntryId(context.term(), context.index());
+            StateMachine standby = versions.takeStandby(activate.to(), entry, context.chain.last());
+            return standby == null ? versions.convert(machine, activate.from(), activate.to()) : standby;
         } catch (IOException e) {
             return null;
         } catch (MachineLostException | VersionException e) {
@@ -255,7 +340,9 @@ final class MachineSlot {
             StateMachine last = machine;
             int lastVersion = version;
             run(versions.create(writtenBy), writtenBy);
-            versions.discard(last, lastVersion);
+            if (machine != last) { // a host process reuses its proxy
+                versions.discard(last, lastVersion);
+            }
         }
     }
 }

@@ -48,7 +48,7 @@ public record Outcome(
                 && term == other.term
                 && logIndex == other.logIndex
                 && responsesAgree(response, other.response)
-                && stateDigest == other.stateDigest
+                && (stateDigest == other.stateDigest || stateDigest == 0 || other.stateDigest == 0)
                 && clientId == other.clientId
                 && sessionId == other.sessionId
                 && number == other.number

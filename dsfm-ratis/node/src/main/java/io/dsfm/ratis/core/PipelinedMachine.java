@@ -10,11 +10,9 @@ import io.dsfm.statemachine.StateMachine;
 public interface PipelinedMachine extends StateMachine {
 
     /**
-     * Announces an input. The caller will {@link #execute} announced inputs in order before it calls any other method,
-     * except that {@link #digest} may follow an input with {@code isDigestDue}.
+     * Announces an input. The caller will {@link #execute} announced inputs in order before it calls any other method.
      *
      * @param bytes contains the input at {@code offset}; not modified
-     * @param isDigestDue whether the caller will ask for the state digest after this input
      * @param isReplay the value of {@link io.dsfm.statemachine.InputContext#isReplay}
      */
     void announce(
@@ -25,6 +23,5 @@ public interface PipelinedMachine extends StateMachine {
             byte[] bytes,
             int offset,
             int length,
-            boolean isDigestDue,
             boolean isReplay);
 }

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +30,9 @@ public final class Replica {
     private final TimerTable timers;
     private final SessionTable sessions;
     private final Output output;
-    private final ReplicaCursor cursor = new ReplicaCursor();
+    private final ReplicaCursor cursor = new ReplicaCursor(this::version);
     private Settings settings = Settings.INITIAL;
+    private StateDigests digests = StateDigests.ALL;
 
     /**
      * Creates a replica in the initial state.
@@ -77,6 +77,16 @@ public final class Replica {
     /** Replaces the source of other versions. */
     public void versions(Versions others) {
         slot.versions(others);
+    }
+
+    /** Sets which periodic state digests are taken. */
+    public void digests(StateDigests schedule) {
+        digests = schedule;
+    }
+
+    /** Returns the running state machine, for a caller that is done with the replica. */
+    public StateMachine machine() {
+        return slot.machine();
     }
 
     /**
@@ -163,8 +173,10 @@ public final class Replica {
                             batch.bytes(),
                             submit.offset(),
                             submit.length(),
-                            next % settings.digestInterval() == 0,
                             cursor.isReplay());
+                    if (next % settings.digestInterval() == 0) {
+                        return offset + 1; // a digest may follow
+                    }
                 }
             } else if (!(input instanceof Input.KeepAlive
                     || input instanceof Input.Checkpoint
@@ -209,7 +221,7 @@ public final class Replica {
                     + ", machine=" + slot.machine());
         }
         long point = undo.revertTo(index); // also reinstates the machine that was running at the mark
-        Objects.requireNonNull(slot.revertible()).revertTo(point);
+        slot.revertTo(point);
         recordMarked();
     }
 
@@ -394,7 +406,8 @@ public final class Replica {
             ReleaseLevel level,
             Owner owner) {
         boolean isStateDue = (kind == OutcomeKind.EXECUTED || kind == OutcomeKind.TIMER_FIRED)
-                && cursor.sequence() % settings.digestInterval() == 0;
+                && cursor.sequence() % settings.digestInterval() == 0
+                && digests.isDue(cursor.sequence());
         return new Outcome(
                 kind,
                 cursor.nextOutcome(),
@@ -417,7 +430,7 @@ public final class Replica {
      * sequence, even if some have since executed housekeeping inputs.
      */
     public long resultDigest() {
-        long digest = Digest64.append(Digest64.mix(slot.digest(cursor)), timers.digest());
+        long digest = Digest64.append(Digest64.mix(digests.measure(() -> slot.digest(cursor))), timers.digest());
         return Digest64.append(Digest64.append(digest, cursor.sequence()), cursor.chain.last());
     }
 
@@ -456,18 +469,13 @@ public final class Replica {
         restoreSnapshot(stream);
     }
 
-    /** Migrates a snapshot written by another version into the current version, to test that the migration works. */
-    public void restoreConverted(int writtenBy, InputStream stream) throws IOException {
-        restore(new DataInputStream(stream), writtenBy);
-    }
-
     /**
      * Replaces the whole replicated state with a snapshot from {@link #writeSnapshot}.
      *
      * @throws IOException if the snapshot is malformed or restores to a different digest; the replica is then unusable
      */
     public void restoreSnapshot(InputStream stream) throws IOException {
-        long expectedDigest = restore(new DataInputStream(stream), slot.version());
+        long expectedDigest = restore(new DataInputStream(stream));
         long restoredDigest = snapshotDigest();
         if (restoredDigest != expectedDigest) {
             throw new IOException("the restored state does not match the snapshot's digest: index=" + cursor.index()
@@ -477,7 +485,7 @@ public final class Replica {
     }
 
     /** Returns the digest recorded in the snapshot. */
-    private long restore(DataInputStream in, int writtenBy) throws IOException {
+    private long restore(DataInputStream in) throws IOException {
         SnapshotFormat format = SnapshotFormat.readFrom(in);
         undo.clear();
         slot.forgetBefore(Long.MAX_VALUE);
@@ -486,11 +494,7 @@ public final class Replica {
         settings = Settings.readFrom(in);
         sessions.readFrom(in, format == SnapshotFormat.WITH_OWNERS);
         timers.readFrom(in);
-        if (writtenBy == slot.version()) {
-            slot.machine().restoreSnapshot(in);
-        } else {
-            slot.machine().restoreSnapshot(writtenBy, in);
-        }
+        slot.machine().restoreSnapshot(in);
         if (in.read() >= 0) {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
         }

@@ -4,6 +4,7 @@ import io.dsfm.statemachine.InputContext;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.function.IntSupplier;
 
 /**
  * How far a {@link Replica} has executed the log. The state machine sees it as its {@link InputContext}.
@@ -16,6 +17,7 @@ import java.io.IOException;
 final class ReplicaCursor implements InputContext {
 
     final ChainHistory chain = new ChainHistory();
+    private final IntSupplier activeVersion;
     private long index;
     private long term;
     private long position;
@@ -24,6 +26,10 @@ final class ReplicaCursor implements InputContext {
     private long clientId;
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
     private boolean isReplay = true;
+
+    ReplicaCursor(IntSupplier activeVersion) {
+        this.activeVersion = activeVersion;
+    }
 
     /** Moves to the next entry. Log time never goes backwards, even if a new leader's clock is behind. */
     void nextEntry(InputBatch batch) {
@@ -110,5 +116,10 @@ final class ReplicaCursor implements InputContext {
     @Override
     public boolean isReplay() {
         return isReplay;
+    }
+
+    @Override
+    public int activeVersion() {
+        return activeVersion.getAsInt();
     }
 }

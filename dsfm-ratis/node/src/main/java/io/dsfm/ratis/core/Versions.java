@@ -2,6 +2,7 @@ package io.dsfm.ratis.core;
 
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a replica's state machines for each installed version of the application.
@@ -42,7 +43,26 @@ public interface Versions {
      */
     StateMachine convert(StateMachine present, int from, int to) throws IOException;
 
-    /** Called when the replica switches to a version, including on rollback. */
+    /** Whether the running machine can itself continue with version {@code to}, without a conversion. */
+    default boolean canSwitchInPlace(int from, int to) {
+        return false;
+    }
+
+    /**
+     * Returns a machine of version {@code to} that has already executed the log through the activation entry, or null
+     * if there is none.
+     *
+     * @param activation the activation entry
+     * @param chainDigest the digest of all outputs before that entry
+     */
+    default @Nullable StateMachine takeStandby(int to, EntryId activation, long chainDigest) {
+        return null;
+    }
+
+    /** Called when the running machine continues with another version, including on rollback. */
+    default void onSwitchedInPlace(int version) {}
+
+    /** Called when the replica switches to another machine, including on rollback. */
     default void onUsed(int version) {}
 
     /** Called when the replica will never use a machine again. */

@@ -144,7 +144,7 @@ public interface NodeService {
     }
 
     /** Checks whether the node could switch to another version of the application. */
-    default CompletableFuture<VersionTried> tryVersion(int version) {
+    default CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby) {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException("this node does not support version changes"));
     }

@@ -101,7 +101,11 @@ final class RequestAdapter {
                 call(
                         id,
                         () -> reporting(
-                                frame, id, node.tryVersion(frame.getTryVersion().getVersion())),
+                                frame,
+                                id,
+                                node.tryVersion(
+                                        frame.getTryVersion().getVersion(),
+                                        frame.getTryVersion().getKeepStandby())),
                         tried -> NodeFrame.newBuilder()
                                 .setVersionTried(tried.toBuilder().setCorrelationId(id)));
             }

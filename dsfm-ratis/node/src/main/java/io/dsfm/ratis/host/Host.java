@@ -29,6 +29,7 @@ final class Host {
     private static final int OWN_VERSION = 0;
 
     private final Supplier<StateMachine> provider;
+    private final int ownVersion;
     private final Link link;
     private final Output output;
     private final Context context = new Context();
@@ -38,7 +39,9 @@ final class Host {
     private @Nullable String failure;
 
     /** Creates the state machine immediately, so that invalid settings fail the handshake. */
-    Host(Supplier<StateMachine> provider, Link link, int outputBytesMax) {
+    Host(Supplier<StateMachine> provider, int ownVersion, Link link, int outputBytesMax) {
+        this.ownVersion = ownVersion;
+        context.activeVersion = ownVersion;
         this.provider = provider;
         this.link = link;
         this.output = new Output(outputBytesMax, Output.Timers.IGNORED);
@@ -80,6 +83,7 @@ final class Host {
             return;
         }
         failure = null;
+        context.activeVersion = ownVersion;
         link.send(answer.begin(MessageType.DONE));
     }
 
@@ -105,11 +109,18 @@ final class Host {
             case DIGEST -> link.send(answer.begin(MessageType.DIGEST_IS).putLong(machine.digest()));
             case SNAPSHOT -> writeSnapshot();
             case RESTORE -> restoreSnapshot(message);
+            case VERSION -> switchVersion(message.body().getInt());
             case MARK -> revertible().mark(message.body().getLong());
             case REVERT -> revertible().revertTo(message.body().getLong());
             case FORGET -> revertible().forgetBefore(message.body().getLong());
             default -> throw new IOException("unexpected message for a host process: " + message.type());
         }
+    }
+
+    private void switchVersion(int version) throws IOException {
+        context.activeVersion = version;
+        machine.onActiveVersion(version);
+        link.send(answer.begin(MessageType.DONE));
     }
 
     private Revertible revertible() {
@@ -202,10 +213,16 @@ final class Host {
         private long timestampNanos;
         private long clientId;
         private boolean isReplay;
+        private int activeVersion;
 
         @Override
         public boolean isReplay() {
             return isReplay;
+        }
+
+        @Override
+        public int activeVersion() {
+            return activeVersion;
         }
 
         @Override

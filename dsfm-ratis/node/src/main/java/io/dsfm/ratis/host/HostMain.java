@@ -56,7 +56,11 @@ public final class HostMain {
         StateMachineProvider provider;
         try {
             provider = Variants.find(handshake.application(), handshake.variant(), handshake.jar());
-            host = new Host(() -> provider.create(handshake.settings()), link, handshake.outputBytesMax());
+            host = new Host(
+                    () -> provider.create(handshake.settings()),
+                    provider.specificationVersion(),
+                    link,
+                    handshake.outputBytesMax());
         } catch (IOException | RuntimeException | Error e) {
             pipe.send(
                     message.begin(MessageType.FAILED).putText(e.getMessage() == null ? e.toString() : e.getMessage()));
@@ -65,6 +69,7 @@ public final class HostMain {
         Map<String, String> welcome = new LinkedHashMap<>();
         welcome.put(Handshake.PROTOCOL, Integer.toString(Handshake.VERSION));
         welcome.put(Handshake.SPECIFICATION, Integer.toString(provider.specificationVersion()));
+        welcome.put(Handshake.MIN_SPECIFICATION, Integer.toString(provider.minSpecificationVersion()));
         welcome.put(Handshake.REVERTIBLE, Boolean.toString(host.isRevertible()));
         welcome.put(Handshake.REPLAY_FLAG, Boolean.toString(true));
         welcome.put(Handshake.MEMORY, Boolean.toString(memory != null));

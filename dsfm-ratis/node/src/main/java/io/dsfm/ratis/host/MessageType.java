@@ -45,7 +45,9 @@ public enum MessageType {
     /** To the host: roll back to a mark. No response. */
     REVERT(18),
     /** To the host: discard earlier marks. No response. */
-    FORGET(19);
+    FORGET(19),
+    /** To the host: continue with the rules of another version. The response is {@link #DONE}. */
+    VERSION(20);
 
     /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the output must include the state digest. */
     public static final int DIGEST_FLAG = 1;

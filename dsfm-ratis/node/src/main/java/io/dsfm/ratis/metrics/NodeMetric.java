@@ -72,6 +72,18 @@ public enum NodeMetric {
             Kind.GAUGE,
             "Inputs by which the instance lags the node's fastest instance.",
             "variant"),
+    DIGEST_TIME(
+            "instance.digestNanos.",
+            "dsfm_instance_digest_seconds",
+            Kind.GAUGE,
+            1e-9,
+            "Duration of the instance's latest state digest.",
+            "variant"),
+    DIGESTS_SKIPPED(
+            "arbiter.digestsSkipped",
+            "dsfm_digests_skipped_total",
+            Kind.COUNTER,
+            "Periodic state digests that were skipped because digests are slow."),
     FIRST(
             "instance.first.",
             "dsfm_instance_first_outputs_total",

@@ -9,14 +9,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The builds of the application that a node can run.
  *
- * <p>When the group changes version, each full (non-shadow) instance switches to one of the shadows' builds of that
- * version, assigned round-robin. The instance keeps its process options, unless the old or the new build is an external
+ * <p>When the group changes to a version that a full (non-shadow) instance does not execute, the instance switches to
+ * one of the shadows' builds of that version, assigned round-robin. The instance keeps its process options, unless the old or the new build is an external
  * program, which can run only itself.
  *
  * <p>Threading: immutable.
@@ -50,10 +48,9 @@ final class InstalledBuilds {
         return version;
     }
 
-    Set<Integer> versions() {
-        Set<Integer> versions = full.stream().map(Build::version).collect(Collectors.toSet());
-        versions.addAll(others.keySet());
-        return versions;
+    private boolean hasSeveralVersions() {
+        return !others.isEmpty()
+                || full.stream().allMatch(build -> build.provider().minSpecificationVersion() < build.version());
     }
 
     /**
@@ -63,7 +60,7 @@ final class InstalledBuilds {
      * @param present the version that the node runs
      */
     int handshakeVersion(long identity, int present) {
-        return identity == Introduction.NONE && versions().size() > 1 ? Introduction.ANY_VERSION : present;
+        return identity == Introduction.NONE && hasSeveralVersions() ? Introduction.ANY_VERSION : present;
     }
 
     List<Build> shadows() {
@@ -75,7 +72,7 @@ final class InstalledBuilds {
         return full.size();
     }
 
-    /** The builds that an instance can run: one per version, its configured build first. */
+    /** The builds that an instance can run: its configured build, then one for each other version of the shadows. */
     List<Build> of(int instance) {
         Build own = full.get(instance);
         List<Build> all = new ArrayList<>(List.of(own));

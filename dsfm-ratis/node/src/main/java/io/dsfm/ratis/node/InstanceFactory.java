@@ -6,7 +6,7 @@ import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.ProcessReplicas;
 import io.dsfm.ratis.node.instance.ReplicaStore;
@@ -39,10 +39,15 @@ final class InstanceFactory {
      * @throws ConfigException if any instance cannot be created; all are closed in that case
      */
     static List<Instance> create(
-            NodeConfig config, InstalledBuilds builds, SnapshotStore store, EntryFeed feed, Fatal fatal)
+            NodeConfig config,
+            InstalledBuilds builds,
+            SnapshotStore store,
+            EntryFeed feed,
+            DigestSchedule digests,
+            Fatal fatal)
             throws ConfigException {
         List<Instance> instances = new ArrayList<>();
-        for (Part part : parts(config, builds, store)) {
+        for (Part part : parts(config, builds, store, digests)) {
             Wake wake = new Wake(config.threads().idle().pause());
             instances.add(new Instance(
                     instances.size(), part.provider(), part.profile(), part.replicas(), feed, wake, fatal));
@@ -50,7 +55,8 @@ final class InstanceFactory {
         return List.copyOf(instances);
     }
 
-    private static List<Part> parts(NodeConfig config, InstalledBuilds builds, SnapshotStore store)
+    private static List<Part> parts(
+            NodeConfig config, InstalledBuilds builds, SnapshotStore store, DigestSchedule digests)
             throws ConfigException {
         List<Part> parts = new ArrayList<>();
         List<Problem> problems = new ArrayList<>();
@@ -58,12 +64,14 @@ final class InstanceFactory {
         for (int i = 0; i < builds.instances(); i++) {
             Build own = builds.of(i).get(0);
             try {
-                ReplicaStore replicas = new VersionedReplicas(
+                VersionedReplicas replicas = new VersionedReplicas(
                         builds.of(i),
                         builds.version(),
-                        (build, versions) -> replicas(config, build, versions, store),
+                        build -> replicas(config, build, store),
                         store,
-                        config.limits().outputBytes());
+                        config.limits().outputBytes(),
+                        digests.of(i));
+                replicas.open();
                 parts.add(new Part(own.provider(), own.profile(), replicas));
             } catch (IOException e) {
                 problems.add(problem(i, own.profile(), e));
@@ -87,19 +95,17 @@ final class InstanceFactory {
         return parts;
     }
 
-    private static ReplicaStore replicas(NodeConfig config, Build build, Versions versions, SnapshotStore store)
-            throws IOException {
+    private static ReplicaStore replicas(NodeConfig config, Build build, SnapshotStore store) throws IOException {
         int outputBytes = config.limits().outputBytes();
         InstanceProfile profile = build.profile();
         StateMachineProvider provider = build.provider();
-        int version = provider.specificationVersion();
         ProcessOptions process = profile.process();
         if (process == null) {
-            return new StoredReplicas(version, () -> provider.create(profile.settings()), versions, outputBytes, store);
+            return new StoredReplicas(provider, () -> provider.create(profile.settings()), outputBytes, store);
         }
         RemoteMachines machines = new RemoteMachines(
                 profile, process, provider, outputBytes, config.arbiter().stall());
-        return new ProcessReplicas(version, machines, versions, outputBytes, store);
+        return new ProcessReplicas(machines, outputBytes, store);
     }
 
     private static Problem problem(int ordinal, InstanceProfile profile, Exception e) {

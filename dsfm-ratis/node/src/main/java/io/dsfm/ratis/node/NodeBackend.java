@@ -349,8 +349,8 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public CompletableFuture<VersionTried> tryVersion(int version) {
-        return versions.tryOut(version, shadows);
+    public CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby) {
+        return versions.tryOut(version, keepStandby, shadows);
     }
 
     @Override

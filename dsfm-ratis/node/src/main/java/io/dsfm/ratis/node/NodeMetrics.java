@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.input.InputPath;
+import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.log.Durability;
 import io.dsfm.ratis.node.log.RatisLog;
@@ -43,6 +44,7 @@ final class NodeMetrics {
         JvmMetrics.register(parts.metrics);
         NodeMetrics metrics = new NodeMetrics(parts.metrics);
         metrics.ofExecution(parts.execution);
+        metrics.ofDigests(parts.digests, parts.execution.instances());
         metrics.ofShadows(parts.shadows, parts.execution);
         metrics.ofInputPath(parts.inputPath);
         metrics.ofStream(parts.execution.stream());
@@ -74,6 +76,13 @@ final class NodeMetrics {
             register("instance.trusted." + name, () -> instance.isTrusted() ? 1 : 0);
             register("instance.sequence." + name, () -> instance.progress().sequence());
             register("instance.behind." + name, () -> execution.behind(instance));
+        }
+    }
+
+    private void ofDigests(DigestSchedule digests, List<Instance> instances) {
+        register("arbiter.digestsSkipped", digests::skipped);
+        for (Instance instance : instances) {
+            register("instance.digestNanos." + name(instances, instance), () -> digests.lastNanos(instance.ordinal()));
         }
     }
 

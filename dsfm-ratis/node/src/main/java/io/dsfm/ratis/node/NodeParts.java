@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.input.ExecutionView;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.input.LogClock;
+import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.join.JoinCoordinator;
@@ -65,8 +66,6 @@ final class NodeParts {
     private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
     /** How long shutdown waits for the log to be flushed, after any leadership transfer. */
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
-    /** The instances' states are compared whenever the sequence is a multiple of this interval. */
-    private static final int DIGEST_INTERVAL = 1_000;
 
     final NodeConfig config;
     final Surroundings surroundings;
@@ -79,6 +78,7 @@ final class NodeParts {
     final RatisLog log;
     final SnapshotStore store;
     final SnapshotProblems snapshotProblems = new SnapshotProblems();
+    final DigestSchedule digests;
     final Execution execution;
     final Snapshots snapshots;
     final VersionChange versions;
@@ -134,6 +134,7 @@ final class NodeParts {
         // Execution and release
         LeaderLease lease = new LeaderLease(config.members().size() - 1);
         ReleaseRules rules = releaseRules(level, lease);
+        digests = new DigestSchedule(builds.instances(), System::nanoTime, new SlowDigestWarning(config));
         execution = createExecution(rules);
         DataVersion dataVersion = new DataVersion(store, directory, builds.version());
         snapshots = new Snapshots(
@@ -144,8 +145,7 @@ final class NodeParts {
                 index -> log.purge(transfers.purgeableThrough(index)),
                 snapshotProblems,
                 Snapshots::sealInBackground);
-        int position = Math.max(0, config.members().indexOf(config.self()));
-        versions = new VersionChange(execution, store, snapshots, dataVersion, position);
+        versions = new VersionChange(execution, snapshots, dataVersion, members, directory);
 
         // Coordination with the other nodes
         peers = new PeerCoordinator(
@@ -208,7 +208,7 @@ final class NodeParts {
 
     private Execution createExecution(ReleaseRules rules) throws ConfigException {
         EntryFeed feed = new EntryFeed(builds.instances() + 1, new RatisLogReader(log)); // + 1: the release agent
-        List<Instance> instances = InstanceFactory.create(config, builds, store, feed, fatal);
+        List<Instance> instances = InstanceFactory.create(config, builds, store, feed, digests, fatal);
         DivergenceAlarm alarm = new DivergenceAlarm(
                 config.node(),
                 instances.size(),
@@ -245,7 +245,7 @@ final class NodeParts {
                 sessions.sessions(),
                 sessions.answersKept(),
                 sessions.answerBytesKept(),
-                DIGEST_INTERVAL);
+                config.arbiter().digestInterval());
     }
 
     /**

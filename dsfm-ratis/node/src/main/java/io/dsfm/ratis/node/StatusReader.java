@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.InstanceScore;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.instance.StatusDigest;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.log.MemberList;
 import io.dsfm.ratis.node.log.RatisLog;
@@ -52,6 +53,7 @@ final class StatusReader {
     private final IntSupplier connections;
     private final Supplier<ClientDenials> denials;
     private final DivergentInput divergentInput;
+    private final List<StatusDigest> digests;
     private final Shadows shadows;
     private final MemberChanges changes;
     private final long startedNanos = System.nanoTime();
@@ -67,6 +69,9 @@ final class StatusReader {
         this.join = parts.join;
         this.metrics = parts.metrics;
         this.changes = parts.peers.changes();
+        this.digests = execution.instances().stream()
+                .map(instance -> new StatusDigest(instance, parts.digests))
+                .toList();
         this.shadows = parts.shadows;
         this.connections = connections;
         this.denials = denials;
@@ -171,10 +176,12 @@ final class StatusReader {
     }
 
     private CompletableFuture<InstanceStatus.Builder> ask(Instance instance) {
-        return instance.execute(replica -> describe(instance)
-                        .setAppliedIndex(replica.lastIndex())
-                        .setSequence(replica.sequence())
-                        .setDigest(replica.resultDigest()))
+        return digests.get(instance.ordinal())
+                .read()
+                .thenApply(reading -> describe(instance)
+                        .setAppliedIndex(reading.index())
+                        .setSequence(reading.sequence())
+                        .setDigest(reading.digest()))
                 .completeOnTimeout(describe(instance), INSTANCE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> describe(instance));
     }

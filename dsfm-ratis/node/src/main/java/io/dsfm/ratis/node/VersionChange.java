@@ -5,20 +5,24 @@ import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.VersionTrial;
+import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.DataVersion;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.node.shadow.Shadows;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.Activated;
+import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.SwitchMethod;
 import io.dsfm.ratis.proto.VersionComparison;
 import io.dsfm.ratis.proto.VersionTried;
-import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * This node's part in an application version change: a dry run beforehand, the activation if it is the leader, and a
@@ -28,27 +32,29 @@ import java.util.concurrent.CompletionException;
  */
 final class VersionChange implements Runnable {
 
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final Execution execution;
-    private final SnapshotStore store;
     private final Snapshots snapshots;
     private final DataVersion stored;
-    private final int memberIndex;
+    private final Members members;
+    private final Path directory;
+    private volatile @Nullable VersionTrial trial;
     private volatile boolean isSnapshotRequested;
-    /** Since when a snapshot of the new version has been needed, or 0. */
-    private long missingSinceNanos;
+    private volatile long snapshotRetryNanos = System.nanoTime();
 
     /**
      * Creates the component.
      *
      * @param stored the version of the node's data
-     * @param memberIndex the node's position among the members, which staggers their snapshots
+     * @param directory the node's data directory
      */
-    VersionChange(Execution execution, SnapshotStore store, Snapshots snapshots, DataVersion stored, int memberIndex) {
+    VersionChange(Execution execution, Snapshots snapshots, DataVersion stored, Members members, Path directory) {
         this.execution = execution;
-        this.store = store;
         this.snapshots = snapshots;
         this.stored = stored;
-        this.memberIndex = memberIndex;
+        this.members = members;
+        this.directory = directory;
     }
 
     /** The version that this node runs. */
@@ -69,8 +75,8 @@ final class VersionChange implements Runnable {
         return "";
     }
 
-    /** The dry run: each instance loads a copy of the newest state into the given version. */
-    CompletableFuture<VersionTried> tryOut(int version, Shadows shadows) {
+    /** The dry run: the instances try the version one after another, each on a copy of its state. */
+    CompletableFuture<VersionTried> tryOut(int version, boolean keepStandby, Shadows shadows) {
         VersionTried.Builder tried = VersionTried.newBuilder().setPresentVersion(version());
         if (version() == version) {
             return CompletableFuture.completedFuture(tried.build());
@@ -87,41 +93,72 @@ final class VersionChange implements Runnable {
                 }
             }
         }
-        if (execution.mostAdvanced().progress().index() == 0) {
-            boolean isHere = execution.instances().stream().allMatch(instance -> instance.has(version));
-            return CompletableFuture.completedFuture(
-                    tried.setProblem(isHere ? "" : without(version)).build());
-        }
-        return state().thenApplyAsync(
-                        state -> tried.setProblem(problem(version, state)).build(),
-                        task -> Daemons.start("try-version", task));
-    }
-
-    private static String without(int version) {
-        return "it does not have version " + version;
-    }
-
-    /** The state for the dry run. The leader reuses its newest snapshot, because taking one would delay results. */
-    private CompletableFuture<Path> state() {
-        var newest = store.getLatestSnapshot();
-        return execution.release().isLeader() && newest != null
-                ? CompletableFuture.completedFuture(newest.getFiles().get(0).getPath())
-                : snapshots.take().thenApply(taken -> taken.stored().file());
-    }
-
-    private String problem(int version, Path state) {
+        VersionTrial.Request request = new VersionTrial.Request(version, keepStandby, execution.feed(), directory);
+        CompletableFuture<?> all = CompletableFuture.completedFuture(null);
         for (Instance instance : execution.instances()) {
-            try {
-                instance.tryOut(version, state, store.identity());
-            } catch (VersionException e) {
-                return without(version);
-            } catch (IOException | MachineLostException e) {
-                return String.valueOf(e.getMessage());
-            } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
-                return "version " + version + " cannot load the state: " + e;
-            }
+            all = all.thenCompose(before -> tryOut(instance, request, tried));
         }
-        return "";
+        return all.handle((done, failure) -> failure == null
+                ? tried.build()
+                : tried.clearMethod().setProblem(problem(version, failure)).build());
+    }
+
+    private CompletableFuture<Void> tryOut(
+            Instance instance, VersionTrial.Request request, VersionTried.Builder tried) {
+        VersionTrial started;
+        try {
+            started = instance.versions().tryOut(request);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        if (started == null) {
+            add(tried, SwitchMethod.SWITCH_METHOD_IN_PLACE, 0);
+            return CompletableFuture.completedFuture(null);
+        }
+        trial = started;
+        return started.result()
+                .whenComplete((result, failure) -> trial = null)
+                .thenAccept(result -> add(
+                        tried,
+                        result.isStandby() ? SwitchMethod.SWITCH_METHOD_STANDBY : SwitchMethod.SWITCH_METHOD_CONVERSION,
+                        result.pauseNanos()));
+    }
+
+    private static void add(VersionTried.Builder tried, SwitchMethod method, long pauseNanos) {
+        tried.setMethodValue(Math.max(tried.getMethodValue(), method.getNumber()))
+                .setPauseNanos(Math.max(tried.getPauseNanos(), pauseNanos));
+    }
+
+    private static String problem(int version, Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof VersionException missing) {
+            return "it does not have version " + missing.version();
+        }
+        return cause instanceof IOException || cause instanceof MachineLostException
+                ? String.valueOf(cause.getMessage())
+                : "version " + version + " cannot load the state: " + cause;
+    }
+
+    /** The progress of the dry run. */
+    CommandProgress trialProgress() {
+        VersionTrial running = trial;
+        CommandProgress.Builder progress = CommandProgress.newBuilder()
+                .setActivity("trying the version" + (running == null ? "" : ": " + running.phase()));
+        return (running == null || running.isAdvancing() ? progress : progress.setRemaining(1)).build();
+    }
+
+    /** The progress of an activation. Waiting for the commit is not progress, since there may be no quorum. */
+    CommandProgress activationProgress() {
+        boolean isConverting = execution.instances().stream()
+                .anyMatch(instance -> instance.versions().isConverting());
+        return isConverting
+                ? CommandProgress.newBuilder()
+                        .setActivity("converting the state")
+                        .build()
+                : CommandProgress.newBuilder()
+                        .setActivity("waiting for the activation to commit")
+                        .setRemaining(1)
+                        .build();
     }
 
     /**
@@ -134,7 +171,8 @@ final class VersionChange implements Runnable {
         if (before == version) {
             return CompletableFuture.failedFuture(refused("the group already runs version " + version));
         }
-        if (execution.instances().stream().anyMatch(instance -> !instance.has(version))) {
+        if (execution.instances().stream()
+                .anyMatch(instance -> !instance.versions().has(version))) {
             return CompletableFuture.failedFuture(refused("the leader does not have version " + version
                     + ", or that version cannot read the state of version " + before));
         }
@@ -147,10 +185,10 @@ final class VersionChange implements Runnable {
                                 .setVersion(replica.version())
                                 .setIndex(index);
                         return replica.version() == version
-                                ? done.setConversionNanos(instance.conversionNanos())
+                                ? done.setConversionNanos(instance.versions().conversionNanos())
                                         .build()
-                                : done.setProblem(
-                                                "version " + version + " cannot load the state: " + instance.refusal())
+                                : done.setProblem("version " + version + " cannot load the state: "
+                                                + instance.versions().refusal())
                                         .build();
                     });
                 })
@@ -169,31 +207,28 @@ final class VersionChange implements Runnable {
 
     /**
      * Takes a snapshot after a version change, because until then the node needs the old version to start, and records
-     * the data's version. Skips the snapshot while it would delay results.
-     *
-     * <p>Nodes take their snapshots one after another, since a result that needs a second node's execution would stall
-     * if all wrote at the same time.
+     * the data's version.
      */
     @Override
     public void run() {
         stored.update();
-        boolean isMissing = version() != stored.recordedVersion()
+        boolean isDue = version() != stored.recordedVersion()
                 && execution.isFit()
-                && store.latestIndex() >= 0
+                && execution.mostAdvanced().progress().index() > 0
                 && !wouldResultsWait();
-        long nowNanos = System.nanoTime();
-        missingSinceNanos = !isMissing ? 0 : missingSinceNanos == 0 ? nowNanos : missingSinceNanos;
-        // the conversion time approximates the time to write a snapshot
-        long staggerNanos = 2L * memberIndex * execution.mostAdvanced().conversionNanos();
-        if (isMissing && nowNanos - missingSinceNanos >= staggerNanos && !isSnapshotRequested) {
+        if (isDue && !isSnapshotRequested && System.nanoTime() - snapshotRetryNanos >= 0) {
             isSnapshotRequested = true;
-            snapshots.take().whenComplete((taken, failure) -> isSnapshotRequested = false);
+            snapshots.take().whenComplete((taken, failure) -> {
+                snapshotRetryNanos = System.nanoTime() + (failure == null ? 0 : RETRY_NANOS);
+                isSnapshotRequested = false;
+            });
         }
     }
 
-    /** Whether a snapshot would delay results: the leader's only trusted instance would pause to write it. */
+    /** Whether a snapshot would delay results: the only trusted instance of the only voter would pause to write it. */
     private boolean wouldResultsWait() {
         return execution.release().isLeader()
+                && members.list().voters().size() == 1
                 && execution.instances().stream().filter(Instance::isTrusted).count() < 2;
     }
 }

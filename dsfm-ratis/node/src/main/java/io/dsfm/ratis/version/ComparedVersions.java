@@ -7,14 +7,21 @@ import io.dsfm.statemachine.StateMachineProvider;
  *
  * @param earlier the baseline, whose outputs are authoritative
  * @param earlierName the baseline's display name
+ * @param earlierVersion the version that the baseline executes
  * @param later the version under test
  * @param laterName the display name of the version under test
  */
 public record ComparedVersions(
-        StateMachineProvider earlier, String earlierName, StateMachineProvider later, String laterName) {
+        StateMachineProvider earlier,
+        String earlierName,
+        int earlierVersion,
+        StateMachineProvider later,
+        String laterName) {
 
-    int earlierVersion() {
-        return earlier.specificationVersion();
+    /** Compares the builds' own versions. */
+    public ComparedVersions(
+            StateMachineProvider earlier, String earlierName, StateMachineProvider later, String laterName) {
+        this(earlier, earlierName, earlier.specificationVersion(), later, laterName);
     }
 
     int laterVersion() {
@@ -23,6 +30,6 @@ public record ComparedVersions(
 
     /** Whether the later version can restore the earlier version's snapshots. */
     public boolean isReadable() {
-        return earlierVersion() == laterVersion() || later.readsSnapshotsOf(earlierVersion());
+        return Builds.continues(later, earlierVersion, laterVersion());
     }
 }

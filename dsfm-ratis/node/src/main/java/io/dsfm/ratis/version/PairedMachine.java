@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class PairedMachine implements StateMachine {
 
     private final StateMachine first;
+    private final int secondVersion;
     private final int outputBytesMax;
     /** Replaced together with the second machine, since an abandoned machine may still write to it. */
     private Output output;
@@ -38,7 +39,8 @@ final class PairedMachine implements StateMachine {
             byte @Nullable [] output,
             @Nullable Throwable thrown) {}
 
-    PairedMachine(StateMachine first, int outputBytesMax) {
+    PairedMachine(StateMachine first, int secondVersion, int outputBytesMax) {
+        this.secondVersion = secondVersion;
         this.first = first;
         this.outputBytesMax = outputBytesMax;
         this.output = new Output(outputBytesMax, Output.Timers.IGNORED);
@@ -71,14 +73,28 @@ final class PairedMachine implements StateMachine {
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         ByteBuffer copy = input.slice();
         first.execute(context, input, outputs);
-        last = mirror(copy, true, (machine, buffer) -> machine.execute(context, copy.slice(), buffer));
+        last = mirror(copy, true, (machine, buffer) -> machine.execute(forSecond(context), copy.slice(), buffer));
     }
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
         first.onTimer(context, timerId, outputs);
-        last = mirror(null, false, (machine, buffer) -> machine.onTimer(context, timerId, buffer));
+        last = mirror(null, false, (machine, buffer) -> machine.onTimer(forSecond(context), timerId, buffer));
     }
+
+    private InputContext forSecond(InputContext context) {
+        return new SecondContext(
+                context.index(),
+                context.sequence(),
+                context.timestampNanos(),
+                context.clientId(),
+                context.isReplay(),
+                secondVersion);
+    }
+
+    private record SecondContext(
+            long index, long sequence, long timestampNanos, long clientId, boolean isReplay, int activeVersion)
+            implements InputContext {}
 
     private interface Call {
         void on(StateMachine machine, Output buffer);

@@ -32,6 +32,7 @@ public final class SearchMain {
         ComparedVersions versions = new ComparedVersions(
                 Variants.find(request.application(), request.earlierVariant(), request.earlierJar()),
                 "earlier",
+                request.earlierVersion(),
                 Variants.find(request.application(), request.laterVariant(), request.laterJar()),
                 "later");
         MinimalCounterexample.find(versions, request.outputBytesMax(), request.kind(), request.recording(), TIMEOUT)

@@ -10,6 +10,7 @@ import java.util.List;
  * A request to {@link SearchMain}.
  *
  * @param earlierJar the jar with the earlier variant; empty for the class path
+ * @param earlierVersion the version that the earlier variant executes
  * @param laterJar the jar with the later variant; empty for the class path
  * @param outputBytesMax the maximum output size for one input
  * @param kind the kind of difference, as named by {@link Findings}
@@ -19,6 +20,7 @@ public record SearchRequest(
         String application,
         String earlierVariant,
         String earlierJar,
+        int earlierVersion,
         String laterVariant,
         String laterJar,
         int outputBytesMax,
@@ -31,6 +33,7 @@ public record SearchRequest(
                 application,
                 earlierVariant,
                 earlierJar,
+                Integer.toString(earlierVersion),
                 laterVariant,
                 laterJar,
                 Integer.toString(outputBytesMax),
@@ -44,6 +47,7 @@ public record SearchRequest(
                 line(in),
                 line(in),
                 line(in),
+                Integer.parseInt(line(in)),
                 line(in),
                 line(in),
                 Integer.parseInt(line(in)),

@@ -3,6 +3,7 @@ package io.dsfm.ratis.version;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -33,22 +34,20 @@ public final class StateTransfer {
      * Transfers the state.
      *
      * @param version the specification version of {@code from}
+     * @param build the provider of {@code to}
      * @param target the specification version of {@code to}
      * @throws SourceException if {@code from} fails
      * @throws IOException if {@code to} throws any exception or error, after which it is unusable
      * @throws MachineLostException if the host process of {@code to} is lost
      */
-    public static void run(StateMachine from, int version, StateMachine to, int target) throws IOException {
+    public static void run(StateMachine from, int version, StateMachineProvider build, StateMachine to, int target)
+            throws IOException {
         StatePipe pipe = new StatePipe();
         Thread writer = Daemons.named("state-transfer").newThread(() -> write(from, pipe));
         writer.start();
         try {
             InputStream in = new BufferedInputStream(pipe.in(), StatePipe.CHUNK_BYTES);
-            if (version == target) {
-                to.restoreSnapshot(in);
-            } else {
-                to.restoreSnapshot(version, in);
-            }
+            Builds.restore(build, to, version, target, in);
             if (in.read() >= 0) {
                 throw new IOException("the state machine did not read the whole snapshot");
             }

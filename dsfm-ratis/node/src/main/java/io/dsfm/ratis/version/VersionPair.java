@@ -58,7 +58,7 @@ public final class VersionPair {
     /**
      * Creates a pair.
      *
-     * @param earlier the authoritative machine, in its initial state
+     * @param earlier a new machine of the baseline build
      * @param later creates machines of the later version in their initial state
      * @param outputBytesMax the maximum output size for one input
      * @param newKinds receives each new kind of difference, with a recording of the inputs that led to it
@@ -73,7 +73,10 @@ public final class VersionPair {
             BiConsumer<String, List<String>> newKinds,
             LongSupplier nanoClock) {
         this.versions = versions;
-        this.machine = new PairedMachine(earlier, outputBytesMax);
+        this.machine = new PairedMachine(
+                Builds.at(versions.earlierVersion(), versions.earlier(), earlier),
+                versions.laterVersion(),
+                outputBytesMax);
         this.replica = new Replica(machine, versions.earlierVersion(), new NoVersionChanges(), outputBytesMax);
         this.later = later;
         this.findings = findings;
@@ -152,7 +155,8 @@ public final class VersionPair {
         machine.second(null);
         try {
             StateMachine next = present == null ? later.get() : present;
-            StateTransfer.run(machine.first(), versions.earlierVersion(), next, versions.laterVersion());
+            StateTransfer.run(
+                    machine.first(), versions.earlierVersion(), versions.later(), next, versions.laterVersion());
             machine.second(next);
             isStale = false;
             backoffNanos = 0;

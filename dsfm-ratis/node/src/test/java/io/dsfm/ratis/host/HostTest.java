@@ -60,7 +60,7 @@ final class HostTest {
         Message message = new Message();
         process.receive(message);
 
-        new Host(() -> new Unable(why), process, 1 << 10).on(message);
+        new Host(() -> new Unable(why), 1, process, 1 << 10).on(message);
 
         Message answer = new Message();
         new PipeLink(new ByteArrayInputStream(answered.toByteArray()), OutputStream.nullOutputStream()).receive(answer);

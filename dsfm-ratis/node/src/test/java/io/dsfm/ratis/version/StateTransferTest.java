@@ -7,6 +7,7 @@ import io.dsfm.ratis.version.StateTransfer.SourceException;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -79,7 +80,7 @@ final class StateTransferTest {
     void carriesALargeStateOver() throws Exception {
         Bytes to = new Bytes(0, LARGE);
 
-        StateTransfer.run(new Bytes(LARGE, 0), 1, to, 1);
+        transfer(new Bytes(LARGE, 0), 1, to, 1);
 
         assertThat(to.read).isEqualTo(LARGE);
         assertThat(to.version).isZero();
@@ -89,21 +90,21 @@ final class StateTransferTest {
     void saysWhichVersionWroteTheStateIfItIsAnother() throws Exception {
         Bytes to = new Bytes(0, 10);
 
-        StateTransfer.run(new Bytes(10, 0), 3, to, 4);
+        transfer(new Bytes(10, 0), 3, to, 4);
 
         assertThat(to.version).isEqualTo(3);
     }
 
     @Test
     void theOneThatGivesTheStateIsToBlameIfItFails() {
-        assertThatThrownBy(() -> StateTransfer.run(new Bytes(10, 20), 1, new Bytes(0, 20), 1))
+        assertThatThrownBy(() -> transfer(new Bytes(10, 20), 1, new Bytes(0, 20), 1))
                 .isInstanceOf(SourceException.class)
                 .hasMessageContaining("planted: no more");
     }
 
     @Test
     void anErrorRefusesTheStateToo() {
-        assertThatThrownBy(() -> StateTransfer.run(new Bytes(10, 10), 1, new Bytes(0, -1), 2))
+        assertThatThrownBy(() -> transfer(new Bytes(10, 10), 1, new Bytes(0, -1), 2))
                 .isInstanceOf(IOException.class)
                 .isNotInstanceOf(SourceException.class)
                 .hasMessageContaining("planted: no such state");
@@ -112,8 +113,33 @@ final class StateTransferTest {
     /** The one that writes must not wait for ever for somebody who reads. */
     @Test
     void theOneThatTakesTheStateIsToBlameIfItLeavesSome() {
-        assertThatThrownBy(() -> StateTransfer.run(new Bytes(LARGE, 0), 1, new Bytes(0, 20), 1))
+        assertThatThrownBy(() -> transfer(new Bytes(LARGE, 0), 1, new Bytes(0, 20), 1))
                 .isNotInstanceOf(SourceException.class)
                 .hasMessageContaining("did not read the whole snapshot");
+    }
+
+    private static void transfer(StateMachine from, int version, StateMachine to, int target) throws IOException {
+        StateMachineProvider build = new StateMachineProvider() {
+            @Override
+            public String application() {
+                return "bytes";
+            }
+
+            @Override
+            public String variant() {
+                return "plain";
+            }
+
+            @Override
+            public int specificationVersion() {
+                return target;
+            }
+
+            @Override
+            public StateMachine create() {
+                return to;
+            }
+        };
+        StateTransfer.run(from, version, build, to, target);
     }
 }

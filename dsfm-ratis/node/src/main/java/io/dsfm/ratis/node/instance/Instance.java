@@ -10,7 +10,6 @@ import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.log.EntryFeed;
-import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.ratis.thread.TaskQueue;
@@ -18,7 +17,6 @@ import io.dsfm.ratis.thread.Wake;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
@@ -304,24 +302,9 @@ public final class Instance implements Runnable {
         fail(QuarantineReason.WITHOUT_VERSION, Quarantine.WITHOUT_VERSION);
     }
 
-    /** See {@link ReplicaStore#has}. */
-    public boolean has(int version) {
-        return store.has(version);
-    }
-
-    /** See {@link VersionedReplicas#tryOut}. */
-    public void tryOut(int version, Path snapshot, SnapshotFile.Identity identity) throws IOException {
-        store.tryOut(version, snapshot, identity);
-    }
-
-    /** See {@link ReplicaStore#conversionNanos}. */
-    public long conversionNanos() {
-        return store.conversionNanos();
-    }
-
-    /** See {@link ReplicaStore#refusal}. */
-    public String refusal() {
-        return store.refusal();
+    /** Returns the builds that the instance can switch between. */
+    public VersionedReplicas versions() {
+        return store.versions();
     }
 
     /** Returns the application version that the instance needs but does not have, or 0. */

@@ -115,7 +115,8 @@ final class ProcessReplacement {
 
     private Replica adopt(StandbyReplica next) {
         Replica replica = next.replica();
-        Objects.requireNonNull(store.process()).adopt(next.replicas(), replica);
+        Objects.requireNonNull(store.process()).adopt(next.replicas());
+        store.attach(replica);
         return replica;
     }
 

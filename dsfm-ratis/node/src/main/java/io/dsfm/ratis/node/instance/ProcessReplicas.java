@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.remote.RemoteMachines;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.statemachine.StateMachine;
@@ -14,8 +13,6 @@ import java.io.IOException;
  */
 public final class ProcessReplicas implements MachineStore {
 
-    private final int version;
-    private final Versions versions;
     private final int outputBytesMax;
     private final SnapshotStore store;
     private final StoredReplicas stored;
@@ -24,14 +21,11 @@ public final class ProcessReplicas implements MachineStore {
     private volatile boolean isClosed;
 
     /** Creates a store like {@link StoredReplicas}, whose state machines run in a host process. */
-    public ProcessReplicas(
-            int version, RemoteMachines machines, Versions versions, int outputBytesMax, SnapshotStore store) {
-        this.version = version;
-        this.versions = versions;
+    public ProcessReplicas(RemoteMachines machines, int outputBytesMax, SnapshotStore store) {
         this.machines = machines;
         this.outputBytesMax = outputBytesMax;
         this.store = store;
-        this.stored = new StoredReplicas(version, () -> this.machines.create(), versions, outputBytesMax, store);
+        this.stored = new StoredReplicas(machines.provider(), () -> this.machines.create(), outputBytesMax, store);
     }
 
     @Override
@@ -87,12 +81,11 @@ public final class ProcessReplicas implements MachineStore {
 
     /** Starts a second process that can take over from this store's. */
     ProcessReplicas standby() throws IOException {
-        return new ProcessReplicas(version, machines.another(), Versions.NONE, outputBytesMax, store);
+        return new ProcessReplicas(machines.another(), outputBytesMax, store);
     }
 
     /** Switches to the standby's process and kills the previous one. */
-    void adopt(ProcessReplicas standby, Replica replica) {
-        replica.versions(versions);
+    void adopt(ProcessReplicas standby) {
         RemoteMachines before = machines;
         machines = standby.machines;
         machines.onLost(onLost);

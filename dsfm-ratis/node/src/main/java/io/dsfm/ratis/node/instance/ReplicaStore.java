@@ -2,10 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import java.io.IOException;
-import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,24 +46,12 @@ public interface ReplicaStore {
         return null;
     }
 
-    /** Whether the store can switch to this version: it is installed and reads the current version's snapshots. */
-    default boolean has(int version) {
-        return false;
-    }
+    /** Makes a replica that a standby process has built continue as one of this store's. */
+    default void attach(Replica replica) {}
 
-    /** See {@link VersionedReplicas#tryOut}. Any thread, one at a time. */
-    default void tryOut(int version, Path snapshot, SnapshotFile.Identity identity) throws IOException {
-        throw new VersionException(version);
-    }
-
-    /** Returns how long the latest version change delayed results, or 0 if there was none. */
-    default long conversionNanos() {
-        return 0;
-    }
-
-    /** Returns why the latest version change was refused, or an empty string if it succeeded. */
-    default String refusal() {
-        return "";
+    /** Returns the store's version changes. */
+    default VersionedReplicas versions() {
+        throw new UnsupportedOperationException("this store has a single version");
     }
 
     /**

@@ -1,11 +1,14 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.version.ProviderVersions;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -15,32 +18,31 @@ import java.util.function.Supplier;
  */
 public final class StoredReplicas implements MachineStore {
 
-    private final int version;
+    private final StateMachineProvider provider;
     private final Supplier<StateMachine> machines;
-    private final Versions versions;
     private final int outputBytesMax;
     private final SnapshotStore store;
 
     /**
      * Creates a store.
      *
-     * @param version the specification version that the variant implements
-     * @param machines creates the variant's state machines in their initial state
-     * @param versions creates state machines of other versions
+     * @param machines creates the provider's state machines in their initial state
      * @param outputBytesMax the maximum output size for one input
      */
     public StoredReplicas(
-            int version, Supplier<StateMachine> machines, Versions versions, int outputBytesMax, SnapshotStore store) {
-        this.version = version;
+            StateMachineProvider provider, Supplier<StateMachine> machines, int outputBytesMax, SnapshotStore store) {
+        this.provider = provider;
         this.machines = machines;
-        this.versions = versions;
         this.outputBytesMax = outputBytesMax;
         this.store = store;
     }
 
     @Override
     public Replica create() {
-        return new Replica(machine(), version, versions, outputBytesMax);
+        Replica replica = new ProviderVersions(List.of(provider), build -> machine())
+                .replica(provider.specificationVersion(), outputBytesMax);
+        replica.digests(StateDigests.NONE); // until an instance attaches it
+        return replica;
     }
 
     @Override

@@ -1,52 +1,69 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.version.Builds;
 import io.dsfm.ratis.version.StateTransfer;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.io.InputStream;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link ReplicaStore} that holds one build per application version, and converts the state when the group switches
- * versions.
+ * A {@link ReplicaStore} that holds an instance's builds, and follows the group from one version to the next. There are
+ * three ways to switch, in order of preference:
  *
- * <p>Threading: as for {@link ReplicaStore}.
+ * <ol>
+ *   <li>in place, if the running build executes both versions;
+ *   <li>to a standby of another build that executes both, which a {@link VersionTrial} has kept caught up;
+ *   <li>by streaming the state into another build, during which the instance executes nothing.
+ * </ol>
+ *
+ * <p>Threading: as for {@link ReplicaStore}. Any thread may ask about versions and start a trial.
  */
 public final class VersionedReplicas implements ReplicaStore, Versions {
 
     private static final Logger LOG = LoggerFactory.getLogger(VersionedReplicas.class);
 
-    private final Map<Integer, Part> parts = new LinkedHashMap<>();
+    private final List<BuildStore> builds;
+    /** The build that last ran each version. */
+    private final Map<Integer, BuildStore> ran = new ConcurrentHashMap<>();
+
+    private final Maker maker;
     private final SnapshotStore snapshots;
     private final int outputBytesMax;
+    private final StateDigests digests;
+    private final AtomicReference<@Nullable VersionTrial> trial = new AtomicReference<>();
     /** The version of the log's first entry. */
-    private int first;
+    private volatile int first;
 
     private volatile int current;
     private volatile long conversionNanos;
+    private volatile boolean isConverting;
     private volatile String refusal = "";
     private volatile Runnable onLost = () -> {};
-    private volatile boolean isClosed;
     private boolean isFirstCorrected;
 
-    /** A build of one version, and its profile on this node. */
+    /** A build, and its profile on this node. */
     public record Build(InstanceProfile profile, StateMachineProvider provider) {
 
+        /** Returns the newest version that the build executes. */
         public int version() {
             return provider.specificationVersion();
         }
@@ -55,108 +72,163 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     /** Creates a build's store. Called on first use, since it may start a host process. */
     @FunctionalInterface
     public interface Maker {
-        /** Creates the store. {@code versions} provides the other versions' state machines. */
-        ReplicaStore make(Build build, Versions versions) throws IOException;
-    }
-
-    /** One build and its lazily created store. */
-    private final class Part {
-        private final Build build;
-        private final Maker maker;
-        /** Held while using this version's machines when it is not the current version. */
-        private final ReentrantLock using = new ReentrantLock();
-
-        private @Nullable MachineStore store;
-
-        Part(Build build, Maker maker) {
-            this.build = build;
-            this.maker = maker;
-        }
-
-        synchronized MachineStore store() throws IOException {
-            MachineStore made = store;
-            if (made == null) {
-                made = (MachineStore) maker.make(build, VersionedReplicas.this);
-                made.onLost(() -> onLost.run());
-                store = made;
-                if (isClosed) {
-                    made.close();
-                }
-            }
-            return made;
-        }
-
-        synchronized @Nullable MachineStore made() {
-            return store;
-        }
+        /** Creates the store. */
+        ReplicaStore make(Build build) throws IOException;
     }
 
     /**
-     * Creates the store.
+     * Creates the store without starting a host process.
      *
-     * @param builds one build per version
+     * @param builds in order of preference
      * @param version the version of the node's data
      * @param outputBytesMax the maximum output size for one input
-     * @throws IOException if the current version's store cannot be created
      */
-    public VersionedReplicas(List<Build> builds, int version, Maker maker, SnapshotStore snapshots, int outputBytesMax)
-            throws IOException {
-        builds.forEach(build -> parts.put(build.version(), new Part(build, maker)));
+    public VersionedReplicas(
+            List<Build> builds,
+            int version,
+            Maker maker,
+            SnapshotStore snapshots,
+            int outputBytesMax,
+            StateDigests digests) {
+        this.builds = builds.stream()
+                .map(build -> new BuildStore(build, maker, () -> onLost.run()))
+                .toList();
+        this.maker = maker;
         this.snapshots = snapshots;
         this.first = version;
         this.current = version;
         this.outputBytesMax = outputBytesMax;
-        part(version).store();
+        this.digests = digests;
     }
 
-    private Part part(int version) {
-        Part part = parts.get(version);
-        if (part == null) {
-            throw new VersionException(version);
+    /** Starts the host process, if the current build has one, without waiting for it. */
+    public void open() throws IOException {
+        running().open();
+    }
+
+    /** Returns an independent store with the same builds, which runs {@code preferred} wherever it can. */
+    VersionedReplicas copy(Build preferred) {
+        List<Build> order = builds.stream()
+                .map(BuildStore::build)
+                .sorted(Comparator.comparing(build -> !build.equals(preferred)))
+                .toList();
+        return new VersionedReplicas(order, first, maker, snapshots, outputBytesMax, StateDigests.NONE);
+    }
+
+    private BuildStore of(int version) {
+        return ran.computeIfAbsent(
+                version,
+                key -> builds.stream()
+                        .filter(build -> Builds.executes(build.provider(), version))
+                        .findFirst()
+                        .orElseThrow(() -> new VersionException(version)));
+    }
+
+    BuildStore of(Build build) {
+        return builds.stream()
+                .filter(each -> each.build().equals(build))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    BuildStore running() {
+        return of(current);
+    }
+
+    /**
+     * Returns the build that continues with version {@code to}.
+     *
+     * @throws VersionException if the version is not installed
+     * @throws IOException if no build of it accepts the state of version {@code from}
+     */
+    BuildStore successor(int from, int to) throws IOException {
+        BuildStore next =
+                canSwitchInPlace(from, to) ? of(from) : Builds.successor(builds, BuildStore::provider, from, to);
+        if (next == null) {
+            throw new VersionException(to);
         }
-        return part;
-    }
-
-    private MachineStore store(int version) {
-        Part part = part(version);
-        try {
-            return part.store();
-        } catch (IOException e) {
-            throw new MachineLostException("cannot start a host process: " + e.getMessage(), e);
-        }
-    }
-
-    private @Nullable MachineStore currentStore() {
-        return part(current).made();
+        Builds.requireContinues(next.provider(), from, to);
+        return next;
     }
 
     @Override
     public Replica create() {
-        return store(current).create();
+        int version = current;
+        Replica replica = new Replica(create(version), version, this, outputBytesMax);
+        replica.digests(digests);
+        return replica;
+    }
+
+    @Override
+    public void attach(Replica replica) {
+        replica.versions(this);
+        replica.digests(digests);
     }
 
     @Override
     public Replica restore(long index) throws IOException {
+        return restore(index, UnaryOperator.identity());
+    }
+
+    /** Like {@link #restore(long)}, reading the snapshot through {@code filter}. */
+    Replica restore(long index, UnaryOperator<InputStream> filter) throws IOException {
         SnapshotStore.Stored newest = snapshots.newestThrough(index);
         int version = newest == null ? first : SnapshotFile.versionOf(newest.file());
-        Replica replica = store(version).create();
+        of(version); // throws if it is not installed
         current = version;
+        Replica replica = create();
         if (newest != null) {
-            SnapshotFile.read(newest.file(), snapshots.identity(), replica::restoreSnapshot);
+            SnapshotFile.read(
+                    newest.file(),
+                    snapshots.identity(),
+                    (writtenBy, in) -> replica.restoreSnapshot(writtenBy, filter.apply(in)));
         }
         return replica;
     }
 
     @Override
     public StateMachine create(int version) {
-        return store(version).machine();
+        return of(version).machine(version);
+    }
+
+    @Override
+    public boolean canSwitchInPlace(int from, int to) {
+        return Builds.switchesInPlace(of(from).provider(), from, to);
+    }
+
+    @Override
+    public void onSwitchedInPlace(int version) {
+        if (version != current) {
+            ran.put(version, running());
+            current = version;
+            conversionNanos = 0;
+        }
+    }
+
+    @Override
+    public @Nullable StateMachine takeStandby(int to, EntryId activation, long chainDigest) {
+        VersionTrial last = trial.getAndSet(null);
+        VersionTrial.Standby standby = last == null ? null : last.take(to, activation, chainDigest);
+        if (standby == null) {
+            return null;
+        }
+        BuildStore next = of(standby.store().build());
+        next.adopt(standby.store());
+        ran.put(to, next);
+        conversionNanos = 0;
+        LOG.info(
+                "switched to the standby of another version: from={}, to={}, version {}",
+                current,
+                next.build().profile().label(),
+                to);
+        return standby.machine();
     }
 
     @Override
     public StateMachine convert(StateMachine present, int from, int to) throws IOException {
+        isConverting = true;
         try {
-            requireReads(to, from);
-            StateMachine next = transfer(present, from, to);
+            StateMachine next = transfer(present, from, successor(from, to), to);
             refusal = "";
             return next;
         } catch (IOException e) {
@@ -167,84 +239,86 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
                     to,
                     refusal);
             throw e;
+        } finally {
+            isConverting = false;
         }
     }
 
-    private void requireReads(int version, int writtenBy) throws IOException {
-        if (!part(version).build.provider().readsSnapshotsOf(writtenBy)) {
-            throw new IOException("version " + version + " cannot read the state of version " + writtenBy);
-        }
-    }
-
-    private StateMachine transfer(StateMachine present, int from, int to) throws IOException {
-        MachineStore target = store(to);
-        ReentrantLock using = part(to).using;
-        if (!using.tryLock()) { // a dry run holds the lock; abort it rather than delay results
-            target.abandon("the group is switching to this version");
-            using.lock();
-        }
+    private StateMachine transfer(StateMachine present, int from, BuildStore target, int to) throws IOException {
         long startNanos = System.nanoTime();
         StateMachine next;
         try {
-            next = target.machine();
-            StateTransfer.run(present, from, next, to);
+            next = target.machine(to);
+            StateTransfer.run(present, from, target.provider(), next, to);
         } catch (StateTransfer.SourceException e) {
             throw new MachineLostException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             target.dispose();
             throw e;
-        } finally {
-            using.unlock();
         }
+        ran.put(to, target);
         conversionNanos = System.nanoTime() - startNanos;
         LOG.info(
                 "switched to another version: from={}, to={}, conversionMillis={}",
                 from,
-                part(to).build.profile().label() + ", version " + to,
+                target.build().profile().label() + ", version " + to,
                 conversionNanos / 1_000_000);
         return next;
     }
 
-    @Override
+    /** Whether the instance can switch to this version: it is installed and accepts the current version's state. */
     public boolean has(int version) {
-        Part part = parts.get(version);
-        return part != null && (version == current || part.build.provider().readsSnapshotsOf(current));
+        int from = current;
+        return builds.stream().anyMatch(build -> Builds.continues(build.provider(), from, version));
     }
 
-    @Override
+    public boolean isConverting() {
+        return isConverting;
+    }
+
+    /** Returns how long the latest version change spent converting the state, or 0. */
     public long conversionNanos() {
         return conversionNanos;
     }
 
-    @Override
+    /** Returns why the latest conversion was refused, or an empty string if it succeeded. */
     public String refusal() {
         return refusal;
     }
 
     /**
-     * The dry run of a version change: checks whether another version can restore a snapshot.
+     * Starts the dry run of a version change, or joins the one that is running.
      *
-     * @throws IOException if it cannot, with the reason
+     * @return null if the instance switches in place, so that there is nothing to try
      * @throws VersionException if the version is not installed
+     * @throws IOException if it does not accept the current version's state
      */
+    public synchronized @Nullable VersionTrial tryOut(VersionTrial.Request request) throws IOException {
+        int from = current;
+        if (canSwitchInPlace(from, request.version())) {
+            return null;
+        }
+        Build target = successor(from, request.version()).build();
+        VersionTrial last = trial.get();
+        if (last != null && last.tryRenew(request)) {
+            return last;
+        }
+        endTrial();
+        VersionTrial next = VersionTrial.start(this, target, request);
+        trial.set(next);
+        return next;
+    }
+
+    private void endTrial() {
+        VersionTrial last = trial.getAndSet(null);
+        if (last != null) {
+            last.end();
+        }
+    }
+
     @Override
-    public void tryOut(int version, Path snapshot, SnapshotFile.Identity identity) throws IOException {
-        if (version == current) {
-            return;
-        }
-        MachineStore target = store(version);
-        part(version).using.lock();
-        try {
-            SnapshotFile.read(snapshot, identity, (writtenBy, in) -> {
-                if (writtenBy != version) {
-                    requireReads(version, writtenBy);
-                }
-                new Replica(target.machine(), version, Versions.NONE, outputBytesMax).restoreConverted(writtenBy, in);
-            });
-            target.machine(); // drops the state but keeps the host process warm
-        } finally {
-            part(version).using.unlock();
-        }
+    public VersionedReplicas versions() {
+        return this;
     }
 
     @Override
@@ -254,15 +328,14 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public void discard(StateMachine machine, int version) {
-        MachineStore made = part(version).made();
-        if (made != null && version != current) {
-            made.dispose();
+        if (of(version) != running()) {
+            of(version).dispose();
         }
     }
 
     @Override
     public boolean tryBeginWith(int version) {
-        if (isFirstCorrected || !parts.containsKey(version)) {
+        if (isFirstCorrected || builds.stream().noneMatch(build -> Builds.executes(build.provider(), version))) {
             return false;
         }
         isFirstCorrected = true;
@@ -273,32 +346,32 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public Build build() {
-        return part(current).build;
+        return running().build();
     }
 
     @Override
     public @Nullable ProcessReplicas process() {
-        MachineStore made = currentStore();
-        return made == null ? null : made.process();
+        MachineStore store = running().opened();
+        return store == null ? null : store.process();
     }
 
     @Override
     public boolean isLost() {
-        MachineStore made = currentStore();
-        return made != null && made.isLost();
+        MachineStore store = running().opened();
+        return store != null && store.isLost();
     }
 
     @Override
     public long processId() {
-        MachineStore made = currentStore();
-        return made == null ? 0 : made.processId();
+        MachineStore store = running().opened();
+        return store == null ? 0 : store.processId();
     }
 
     @Override
     public void allowMoreTime() {
-        MachineStore made = currentStore();
-        if (made != null) {
-            made.allowMoreTime();
+        MachineStore store = running().opened();
+        if (store != null) {
+            store.allowMoreTime();
         }
     }
 
@@ -307,28 +380,25 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         onLost = lost;
     }
 
-    private void forEachMade(Consumer<MachineStore> action) {
-        for (Part part : parts.values()) {
-            MachineStore made = part.made();
-            if (made != null) {
-                action.accept(made);
+    @Override
+    public void abandon(String why) {
+        for (BuildStore build : builds) {
+            MachineStore store = build.opened();
+            if (store != null) {
+                store.abandon(why);
             }
         }
     }
 
     @Override
-    public void abandon(String why) {
-        forEachMade(made -> made.abandon(why));
-    }
-
-    @Override
     public void close() {
-        isClosed = true;
-        forEachMade(MachineStore::close);
+        endTrial();
+        builds.forEach(BuildStore::close);
     }
 
     @Override
     public void dispose() {
-        forEachMade(MachineStore::dispose);
+        endTrial();
+        builds.forEach(BuildStore::dispose);
     }
 }

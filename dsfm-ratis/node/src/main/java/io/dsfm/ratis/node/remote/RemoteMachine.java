@@ -28,8 +28,6 @@ import java.util.ArrayDeque;
  */
 class RemoteMachine implements PipelinedMachine {
 
-    private static final long UNKNOWN = Long.MIN_VALUE;
-
     private final HostProcess process;
     private final Link link;
     private final Duration timeout;
@@ -44,10 +42,6 @@ class RemoteMachine implements PipelinedMachine {
     private int inFlight;
     /** The sequence of the next output to receive. */
     private long nextSequence;
-    /** The sequence at which the cached {@code digest} is valid, or {@link #UNKNOWN}. */
-    private long digestSequence = UNKNOWN;
-
-    private long digest;
 
     private record Announced(
             long index,
@@ -83,14 +77,12 @@ class RemoteMachine implements PipelinedMachine {
             byte[] bytes,
             int offset,
             int length,
-            boolean isDigestDue,
             boolean isReplay) {
-        int flags = flags(isDigestDue, isReplay);
+        int flags = flags(isReplay);
         exchange(() -> {
             if (inFlight == 0 && unsent.isEmpty()) {
                 nextSequence = sequence;
             }
-            digestSequence = UNKNOWN;
             if (unsent.isEmpty()) {
                 put(MessageType.EXECUTE, index, sequence, timestampNanos, clientId, flags)
                         .put(bytes, offset, length);
@@ -111,9 +103,8 @@ class RemoteMachine implements PipelinedMachine {
                 .putByte(flags);
     }
 
-    private int flags(boolean isDigestDue, boolean isReplay) {
-        return (isDigestDue ? MessageType.DIGEST_FLAG : 0)
-                | (isReplay && process.acceptsReplayFlag() ? MessageType.REPLAY_FLAG : 0);
+    private int flags(boolean isReplay) {
+        return isReplay && process.acceptsReplayFlag() ? MessageType.REPLAY_FLAG : 0;
     }
 
     /** Sends the request, or returns false if it must wait for earlier responses. */
@@ -155,7 +146,6 @@ class RemoteMachine implements PipelinedMachine {
                     bytes,
                     0,
                     bytes.length,
-                    false,
                     context.isReplay());
         }
         if (context.sequence() != nextSequence) {
@@ -171,7 +161,7 @@ class RemoteMachine implements PipelinedMachine {
             sendMore();
         });
         nextSequence++;
-        takeOutput(context, true, outputs);
+        takeOutput(true, outputs);
     }
 
     @Override
@@ -182,15 +172,15 @@ class RemoteMachine implements PipelinedMachine {
                 context.sequence(),
                 context.timestampNanos(),
                 timerId,
-                flags(false, context.isReplay()));
+                flags(context.isReplay()));
         call(timeout);
-        takeOutput(context, false, outputs);
+        takeOutput(false, outputs);
     }
 
-    private void takeOutput(InputContext context, boolean isReplyDue, Outputs outputs) {
+    private void takeOutput(boolean isReplyDue, Outputs outputs) {
         require(MessageType.OUTPUT, 1 + Long.BYTES);
-        digestSequence = answer.body().get() == 0 ? UNKNOWN : context.sequence();
-        digest = answer.body().getLong();
+        // Skips the digest, which is requested separately so that it can be timed.
+        answer.body().position(answer.body().position() + 1 + Long.BYTES);
         byte[] encoded = answer.readBytes();
         OutputReader reader = new OutputReader(encoded);
         if (isReplyDue) {
@@ -225,11 +215,8 @@ class RemoteMachine implements PipelinedMachine {
 
     @Override
     public long digest() {
-        if (digestSequence == nextSequence - 1) {
-            return digest;
-        }
         request.begin(MessageType.DIGEST);
-        call(timeout);
+        call(stateTimeout);
         require(MessageType.DIGEST_IS, Long.BYTES);
         return answer.body().getLong();
     }
@@ -280,7 +267,6 @@ class RemoteMachine implements PipelinedMachine {
             throw new IOException(answer.readText());
         }
         require(MessageType.DONE, 0);
-        digestSequence = UNKNOWN;
     }
 
     private int readChunk(ChunkInputStream chunks, byte[] buffer, Duration limit) {
@@ -298,6 +284,13 @@ class RemoteMachine implements PipelinedMachine {
         }
     }
 
+    @Override
+    public void onActiveVersion(int version) {
+        request.begin(MessageType.VERSION).putInt(version);
+        call(timeout);
+        require(MessageType.DONE, 0);
+    }
+
     /** Resets the state machine to its initial state. */
     void reset() {
         request.begin(MessageType.RESET);
@@ -306,13 +299,11 @@ class RemoteMachine implements PipelinedMachine {
             throw process.lost(new IOException("cannot reset the state machine: " + answer.readText()));
         }
         require(MessageType.DONE, 0);
-        digestSequence = UNKNOWN;
     }
 
     /** Sends a message that has no response. */
     final void sendOneWay(MessageType type, long point) {
         requireNothingInFlight();
-        digestSequence = UNKNOWN;
         exchange(() -> link.send(request.begin(type).putLong(point)));
     }
 

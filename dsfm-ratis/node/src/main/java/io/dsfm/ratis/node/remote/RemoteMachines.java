@@ -130,6 +130,11 @@ public final class RemoteMachines {
             throw new IOException("the host implements another specification version: version=" + version
                     + ", accepted: " + provider.specificationVersion());
         }
+        String oldest = welcome.getOrDefault(Handshake.MIN_SPECIFICATION, version);
+        if (!oldest.matches("[0-9]{1,10}") || Long.parseLong(oldest) > provider.minSpecificationVersion()) {
+            throw new IOException("the host does not execute the same earlier versions as the application: "
+                    + Handshake.MIN_SPECIFICATION + "=" + oldest + ", accepted: " + provider.minSpecificationVersion());
+        }
         return Boolean.parseBoolean(welcome.get(Handshake.REVERTIBLE))
                 ? new RevertibleRemoteMachine(started, timeout)
                 : new RemoteMachine(started, timeout);
@@ -186,6 +191,10 @@ public final class RemoteMachines {
     public void close() {
         isClosed = true;
         process.kill("the node is shutting down");
+    }
+
+    public StateMachineProvider provider() {
+        return provider;
     }
 
     /** Returns the pid of the current host. */

@@ -55,6 +55,7 @@ final class CounterexampleSearch {
                 setup.versions().later().application(),
                 setup.baseline().variant(),
                 jar(setup.baseline()),
+                setup.versions().earlierVersion(),
                 setup.profile().variant(),
                 jar(setup.profile()),
                 setup.outputBytesMax(),

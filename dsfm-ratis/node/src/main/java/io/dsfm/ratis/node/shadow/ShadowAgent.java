@@ -12,6 +12,7 @@ import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.CandidateStatus;
 import io.dsfm.ratis.proto.VersionComparison;
 import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.version.Builds;
 import io.dsfm.ratis.version.Findings;
 import io.dsfm.ratis.version.VersionPair;
 import io.dsfm.ratis.wire.RateLimitedWarning;
@@ -89,15 +90,19 @@ public final class ShadowAgent {
         this.installed = installed;
         this.feed = feed;
         this.store = store;
-        this.setup = setupAgainst(installed.get(0));
+        this.setup = setupAgainst(installed.get(0), installed.get(0).version());
         this.findings = new Findings(setup.versions());
         this.search = new CounterexampleSearch(next.profile().label());
         this.thread = Daemons.named("shadow-" + next.profile().label()).newThread(this::run);
     }
 
-    private ShadowSetup setupAgainst(Build build) {
+    private ShadowSetup setupAgainst(Build build, int version) {
         return ShadowSetup.of(
-                next, build, config.limits().outputBytes(), config.arbiter().stall());
+                next,
+                build,
+                version,
+                config.limits().outputBytes(),
+                config.arbiter().stall());
     }
 
     /** Starts the shadow. The log must be readable. */
@@ -158,7 +163,7 @@ public final class ShadowAgent {
     private void resume() {
         try {
             FindingsFile stored = new FindingsFile(config.dataDirectory(), next.profile(), next.provider());
-            VersionComparison before = stored.read(setup.versions().earlier().specificationVersion());
+            VersionComparison before = stored.read(setup.versions().earlierVersion());
             findings.resume(before);
             cursor = new Cursor(0, Math.max(cursor.sequence(), before.getLastSequence()), 0);
             file = stored;
@@ -192,17 +197,17 @@ public final class ShadowAgent {
     private boolean chooseBaseline() throws IOException {
         SnapshotStore.Stored newest = store.newestThrough(feed.committed().index());
         int version = newest == null ? store.identity().specificationVersion() : SnapshotFile.versionOf(newest.file());
-        isInUse = version == next.version() && installed.get(0).version() != version;
+        isInUse = version == next.version() && !isRetest();
         Build build = installed.stream()
-                .filter(each -> each.version() == version)
+                .filter(each -> Builds.executes(each.provider(), version))
                 .findFirst()
                 .orElse(null);
         if (build == null || isInUse) {
             problem = isInUse ? "" : "the node does not have version " + version + ", which the group runs";
             return false;
         }
-        if (build.version() != setup.versions().earlier().specificationVersion()) {
-            setup = setupAgainst(build);
+        if (version != setup.versions().earlierVersion()) {
+            setup = setupAgainst(build, version);
             findings = new Findings(setup.versions());
             resume();
         }
@@ -211,6 +216,16 @@ public final class ShadowAgent {
             return false;
         }
         return true;
+    }
+
+    /** Whether the shadow is another build of the version that the node's instances implement. */
+    private boolean isRetest() {
+        Build own = installed.get(0);
+        boolean isSameBuild = own.profile().variant().equals(next.profile().variant())
+                && Objects.equals(own.profile().jar(), next.profile().jar())
+                && own.profile().settings().equals(next.profile().settings());
+        boolean isUpgrade = next.provider().minSpecificationVersion() < next.version();
+        return own.version() == next.version() && !(isSameBuild && isUpgrade);
     }
 
     private void dispose() {

@@ -22,13 +22,14 @@ record ShadowSetup(
         int outputBytesMax,
         Duration timeout) {
 
-    static ShadowSetup of(Build next, Build baseline, int outputBytesMax, Duration timeout) {
+    static ShadowSetup of(Build next, Build baseline, int version, int outputBytesMax, Duration timeout) {
         return new ShadowSetup(
                 next.profile(),
                 baseline.profile(),
                 new ComparedVersions(
                         baseline.provider(),
                         baseline.profile().label(),
+                        version,
                         next.provider(),
                         next.profile().label()),
                 outputBytesMax,

@@ -135,6 +135,11 @@ final class ThreadedMachine implements StateMachine {
     }
 
     @Override
+    public void onActiveVersion(int version) {
+        call(timeout, Executors.callable(() -> machine().onActiveVersion(version)));
+    }
+
+    @Override
     public long digest() {
         return call(timeout, () -> machine().digest());
     }
