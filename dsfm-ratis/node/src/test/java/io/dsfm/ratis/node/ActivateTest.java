@@ -12,18 +12,17 @@ import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.node.membership.MemberChanges;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.VersionTried;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +95,9 @@ final class ActivateTest extends VersionedGroup {
             try (GroupClient client = group.client(8)) {
                 assertThat(count(pay(client, 1).get(0))).isEqualTo(21);
             }
+            assertThat(storedVersion("n1"))
+                    .as("results of a single node would wait for a snapshot")
+                    .isEqualTo(1);
             ask(group, "n1", NodeClient::snapshot);
             eventually("the data are of version 2", () -> storedVersion("n1") == 2);
             group.stop("n1");
@@ -109,27 +111,18 @@ final class ActivateTest extends VersionedGroup {
         }
     }
 
-    /** Results would wait for it, right after they have waited for the change. */
+    /** So that a node that is started with only the old build refuses its data. */
     @Test
-    void aLeaderWithOneInstanceTakesNoSnapshotForTheChange() throws Exception {
-        Timeouts patient = Timeouts.DEFAULT.withElection(Duration.ofSeconds(5), Duration.ofSeconds(6));
-        try (TestGroup group = group(3, "").with(patient).start(); // another leader would have taken one before
+    void everyNodeRecordsTheNewVersionOfItsData() throws Exception {
+        try (TestGroup group = group(3, "").start();
                 GroupClient client = group.client()) {
             pay(client, 10);
-            for (String node : List.of("n1", "n2", "n3")) {
-                ask(group, node, NodeClient::snapshot);
-            }
             activate(group, 2);
             pay(client, 10);
-            String leader = group.awaitLeader();
-            List<String> others = group.othersThan(leader);
 
-            eventually("the others take one", () -> others.stream().allMatch(node -> storedVersion(node) == 2));
-            assertThat(group.awaitLeader()).isEqualTo(leader);
-            assertThat(storedVersion(leader)).isEqualTo(1);
-
-            ask(group, leader, node -> node.transfer(others.get(0)));
-            eventually("it takes one when it does not lead", () -> storedVersion(leader) == 2);
+            eventually(
+                    "all have a snapshot of version 2",
+                    () -> Stream.of("n1", "n2", "n3").allMatch(node -> storedVersion(node) == 2));
         }
     }
 
