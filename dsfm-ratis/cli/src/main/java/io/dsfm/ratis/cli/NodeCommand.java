@@ -12,6 +12,7 @@ import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.ProcessorCheck;
 import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.node.Surroundings;
 import io.dsfm.ratis.tls.NodeTls;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -81,13 +82,8 @@ final class NodeCommand extends DsfmCommand {
                 NodeShutdown.install(start::stop, config.timeouts().shutdown(), err())) {
             node = start.run(() -> prepare(config));
             shutdown.exitOnUncaught();
-            announce("node " + config.node() + " of group " + config.group() + " serves clients at "
-                    + config.self().clientAddress());
-            HostPort http = config.self().httpAddress() == null
-                    ? config.listening().httpAddress()
-                    : config.self().httpAddress();
-            if (http != null) {
-                announce("the group's live page is " + (config.tls() == null ? "http://" : "https://") + http + "/");
+            if (node.awaitRestored()) {
+                announce(config);
             }
             node.awaitTermination();
         } catch (NodeFailedException e) {
@@ -115,7 +111,7 @@ final class NodeCommand extends DsfmCommand {
             NodePreparation.prepare(overrides.arguments(configFile), tls != null);
             NodePreparation.run(config, tls);
         }
-        return () -> joins ? DsfmNode.join(config, catalog) : DsfmNode.start(config, catalog);
+        return () -> DsfmNode.launch(config, joins, catalog, Surroundings.ofSockets(config));
     }
 
     /** Closes the node, waiting at most the timeout. The process exits afterwards in any case. */
@@ -124,6 +120,17 @@ final class NodeCommand extends DsfmCommand {
         closing.setDaemon(true);
         closing.start();
         closing.join(timeoutMillis);
+    }
+
+    private void announce(NodeConfig config) {
+        announce("node " + config.node() + " of group " + config.group() + " serves clients at "
+                + config.self().clientAddress());
+        HostPort http = config.self().httpAddress() == null
+                ? config.listening().httpAddress()
+                : config.self().httpAddress();
+        if (http != null) {
+            announce("the group's live page is " + (config.tls() == null ? "http://" : "https://") + http + "/");
+        }
     }
 
     /** Prints a line, falling back to standard error, because a node can serve without standard output. */

@@ -114,12 +114,21 @@ public class UncommittedTail {
         if (entry.index() <= committed.index()) {
             return true;
         }
-        for (long i = end; i > first && index(i - 1) >= entry.index(); i--) {
-            if (index(i - 1) == entry.index()) {
-                return term(i - 1) == entry.term();
+        // Usually the entry is new. After a restart, however, the tail is the whole log since the last snapshot.
+        if (end == first || index(end - 1) < entry.index()) {
+            return false;
+        }
+        long low = first;
+        long high = end - 1;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (index(middle) < entry.index()) {
+                low = middle + 1;
+            } else {
+                high = middle;
             }
         }
-        return false;
+        return index(low) == entry.index() && term(low) == entry.term();
     }
 
     /** Returns the indices of the tracked entries in order. */

@@ -14,6 +14,8 @@ import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.thread.Fatal;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -55,8 +57,8 @@ public final class DsfmNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node. Returns once the node takes part in its group and listens for clients, possibly before it has
-     * replayed its log.
+     * Starts a node. Returns once the node takes part in its group, listens for clients and has restored its snapshot,
+     * possibly before it has replayed its log. The node counts for the quorum already while it restores the snapshot.
      *
      * @param config the node's identity, group and limits
      * @param catalog the state machines that the node can run
@@ -108,6 +110,20 @@ public final class DsfmNode implements AutoCloseable {
     }
 
     private static DsfmNode start(
+            NodeConfig config, boolean isJoining, StateMachineCatalog catalog, Surroundings surroundings)
+            throws ConfigException, DamagedDataException, NodeStartException {
+        DsfmNode node = launch(config, isJoining, catalog, surroundings);
+        node.awaitRestored();
+        return node;
+    }
+
+    /**
+     * Like {@link #start(NodeConfig, StateMachineCatalog, Surroundings)}, but returns before the snapshot is restored,
+     * so that the node can be closed meanwhile. The caller must then call {@link #awaitRestored}.
+     *
+     * @param isJoining whether to start as with {@link #join(NodeConfig, StateMachineCatalog)}
+     */
+    public static DsfmNode launch(
             NodeConfig config, boolean isJoining, StateMachineCatalog catalog, Surroundings surroundings)
             throws ConfigException, DamagedDataException, NodeStartException {
         VariantCheck.Chosen chosen = VariantCheck.choose(config, "configuration", catalog.providers());
@@ -164,6 +180,26 @@ public final class DsfmNode implements AutoCloseable {
             directory.close();
             throw e;
         }
+    }
+
+    /**
+     * Waits, uninterruptibly, until the node has restored its snapshot.
+     *
+     * @return false if the node was closed, was removed or failed instead; see {@link #awaitTermination}
+     * @throws NodeStartException if the stored state cannot be restored, in which case the node has been closed
+     */
+    public boolean awaitRestored() throws NodeStartException {
+        Throwable failure = CompletableFuture.anyOf(parts.restore.outcome(), lifecycle.termination())
+                .handle((done, thrown) -> thrown)
+                .join();
+        if (lifecycle.isEnding()) {
+            return false;
+        }
+        if (failure != null) {
+            close();
+            throw parts.explain(failure instanceof CompletionException ? failure.getCause() : failure);
+        }
+        return true;
     }
 
     /**

@@ -4,7 +4,6 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.entry.InputBatchCodec;
-import io.dsfm.ratis.node.log.InterruptedPurge;
 import io.dsfm.ratis.node.log.LogWorkerThread;
 import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.node.membership.Members;
@@ -56,6 +55,9 @@ final class GroupStateMachine extends BaseStateMachine {
         /** This node has become a ready leader in {@code term} or, if {@code leads} is false, is not the leader. */
         void onLeader(long term, boolean leads);
 
+        /** The log continues after a snapshot, whose results are final even if it has not been restored yet. */
+        void onSnapshot(EntryId last);
+
         /** A committed configuration entry lists this node among its old or new members. */
         void onMember(EntryId entry);
 
@@ -66,6 +68,7 @@ final class GroupStateMachine extends BaseStateMachine {
     private final Execution execution;
     private final SnapshotStore store;
     private final Snapshots snapshots;
+    private final StartupRestore startup;
     private final Members members;
     private final Listener events;
     private final Fatal fatal;
@@ -78,6 +81,7 @@ final class GroupStateMachine extends BaseStateMachine {
             Execution execution,
             SnapshotStore store,
             Snapshots snapshots,
+            StartupRestore startup,
             Members members,
             Listener events,
             LogWorkerThread logThread,
@@ -85,6 +89,7 @@ final class GroupStateMachine extends BaseStateMachine {
         this.execution = execution;
         this.store = store;
         this.snapshots = snapshots;
+        this.startup = startup;
         this.members = members;
         this.events = events;
         this.fatal = fatal;
@@ -104,11 +109,10 @@ final class GroupStateMachine extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {
             store.init(storage);
             execution.start(events);
-            SnapshotStore.Stored newest = store.findNewest();
+            SnapshotStore.Stored newest =
+                    startup.prepare(storage.getStorageDir().getCurrentDir().toPath());
             if (newest != null) {
-                InterruptedPurge.finish(
-                        storage.getStorageDir().getCurrentDir().toPath(), new EntryId(newest.term(), newest.index()));
-                restore(newest);
+                continueAfter(newest);
             }
         });
     }
@@ -121,6 +125,7 @@ final class GroupStateMachine extends BaseStateMachine {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot store the received snapshot: " + e.getMessage(), e);
         }
+        startup.supersede();
         execution.suspend();
         if (getLifeCycleState() != LifeCycle.State.PAUSED) { // already paused if an earlier installation failed
             getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -132,17 +137,20 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         getLifeCycle().startAndTransition(() -> {
+            startup.awaitSuperseded();
             SnapshotStore.Stored installed = store.onInstalled();
             requireSameLog(installed);
             try {
-                restore(installed);
+                execution.restore(installed.file(), store.identity(), installed.entry());
             } catch (IOException e) {
                 if (e.getCause() instanceof MachineLostException) {
                     fatal.onFatal("no instance could restore the received snapshot: " + e.getMessage(), e);
                 }
                 throw e;
             }
+            continueAfter(installed);
             execution.open();
+            startup.onInstalled();
         });
     }
 
@@ -162,9 +170,9 @@ final class GroupStateMachine extends BaseStateMachine {
         }
     }
 
-    private void restore(SnapshotStore.Stored stored) throws IOException {
+    private void continueAfter(SnapshotStore.Stored stored) {
         hasApplied = true;
-        execution.restore(stored.file(), store.identity(), new EntryId(stored.term(), stored.index()));
+        events.onSnapshot(stored.entry());
         setLastAppliedTermIndex(TermIndex.valueOf(stored.term(), stored.index()));
     }
 

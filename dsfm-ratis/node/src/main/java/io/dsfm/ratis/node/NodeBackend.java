@@ -233,7 +233,11 @@ final class NodeBackend implements NodeService {
 
     @Override
     public void subscribe(Subscribe request, StreamSink sink) {
-        stream.subscribe(request, sink);
+        if (execution.isRestoring()) {
+            stream.redirect(request, sink, "this node is restoring its state");
+        } else {
+            stream.subscribe(request, sink);
+        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.proto.Leader;
@@ -83,6 +84,11 @@ final class NodeEvents implements GroupStateMachine.Listener {
                     config.group(),
                     before);
         }
+    }
+
+    @Override
+    public void onSnapshot(EntryId last) {
+        parts.recovery.learn(new Watermark(last.term(), last.index(), 0));
     }
 
     @Override

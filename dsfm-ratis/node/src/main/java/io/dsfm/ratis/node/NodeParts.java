@@ -81,6 +81,7 @@ final class NodeParts {
     final DigestSchedule digests;
     final Execution execution;
     final Snapshots snapshots;
+    final StartupRestore restore;
     final VersionChange versions;
     final PeerCoordinator peers;
     final Leadership leadership;
@@ -136,6 +137,7 @@ final class NodeParts {
         ReleaseRules rules = releaseRules(level, lease);
         digests = new DigestSchedule(builds.instances(), System::nanoTime, new SlowDigestWarning(config));
         execution = createExecution(rules);
+        restore = new StartupRestore(execution, store, config.members().size() == 1);
         DataVersion dataVersion = new DataVersion(store, directory, builds.version());
         snapshots = new Snapshots(
                 config.snapshots(),
@@ -249,7 +251,7 @@ final class NodeParts {
     }
 
     /**
-     * Starts all components, and opens the ports last. If this throws, the caller must still call {@link #close}.
+     * Starts all components and opens the ports, then starts restoring the state. If this throws, the caller must still call {@link #close}.
      *
      * @return the client port, which the caller closes before the other components
      */
@@ -264,9 +266,9 @@ final class NodeParts {
         execution.stream().start();
         peers.onCommittedBefore(execution.stream().foundIndex());
 
-        // Ratis initializes the state machine, which starts execution and restores the newest snapshot.
-        GroupStateMachine machine =
-                new GroupStateMachine(execution, store, snapshots, members, new NodeEvents(this), logWorker, fatal);
+        // Ratis initializes the state machine, which starts execution and selects the newest snapshot.
+        GroupStateMachine machine = new GroupStateMachine(
+                execution, store, snapshots, restore, members, new NodeEvents(this), logWorker, fatal);
         RatisStarter.start(stored, log, machine, peers.wiring(transfers, clock));
         shouldFlush = true;
         peers.onLogOpen();
@@ -274,13 +276,22 @@ final class NodeParts {
 
         peers.start(() -> {
             readiness.run();
-            versions.run();
-            housekeeping.run();
+            if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
+                versions.run();
+                housekeeping.run();
+            }
         });
         inputPath.start();
         shadows = Shadows.start(config, builds.shadows(), builds.of(0), execution.feed(), store);
         NodeMetrics.register(this, stored.directory());
-        return ports.open(this);
+        Gateway gateway = ports.open(this);
+        restore.start();
+        return gateway;
+    }
+
+    /** Explains why the stored state could not be restored. Call it after {@link #close}, since it reads the log. */
+    NodeStartException explain(Throwable restoreFailure) {
+        return RatisStarter.explain(StoredState.raftDirectory(stored.directory()), config, restoreFailure);
     }
 
     private void replayLog() throws NodeStartException {

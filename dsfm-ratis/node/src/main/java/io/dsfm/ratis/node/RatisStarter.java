@@ -109,7 +109,8 @@ final class RatisStarter {
         return group(config, storage).resolve("current");
     }
 
-    private static NodeStartException explain(Path storage, NodeConfig config, Exception e) {
+    /** Translates a failure to start Ratis or to restore the stored state. */
+    static NodeStartException explain(Path storage, NodeConfig config, Throwable e) {
         if (DiskFault.isEnvironmental(e)) {
             return new NodeStartException(
                     Kind.FAILED, DiskFault.explain("the Raft server failed to start: directory=" + storage, e), e);
@@ -132,7 +133,7 @@ final class RatisStarter {
         return damaged(config, group, describe(e) + (damaged.isEmpty() ? "" : ", " + String.join(", ", damaged)), e);
     }
 
-    private static NodeStartException damaged(NodeConfig config, Path directory, String found, Exception cause) {
+    private static NodeStartException damaged(NodeConfig config, Path directory, String found, Throwable cause) {
         String others = config.members().size() == 1
                 ? "; no other node has the data"
                 : "; " + DamagedDataException.FROM_THE_OTHERS;

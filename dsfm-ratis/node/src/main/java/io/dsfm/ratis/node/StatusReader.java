@@ -121,6 +121,7 @@ final class StatusReader {
                 .setSnapshotTrouble(snapshotProblems.describe())
                 .setGroupIdentity(join.groupIdText())
                 .addAllWarnings(join.warnings())
+                .setRestoring(execution.isRestoring())
                 .setVotersChanging(changes.areVotersChanging())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
                 .setConnections(connections.getAsInt())
@@ -176,6 +177,9 @@ final class StatusReader {
     }
 
     private CompletableFuture<InstanceStatus.Builder> ask(Instance instance) {
+        if (execution.isRestoring()) {
+            return CompletableFuture.completedFuture(describe(instance));
+        }
         return digests.get(instance.ordinal())
                 .read()
                 .thenApply(reading -> describe(instance)

@@ -218,6 +218,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
                 execution,
                 store,
                 snapshots,
+                new StartupRestore(execution, store, false),
                 new Members(List.of(), null),
                 new NobodyListens(),
                 new LogWorkerThread(),
@@ -245,6 +246,9 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
     }
 
     private static final class NobodyListens implements GroupStateMachine.Listener {
+        @Override
+        public void onSnapshot(EntryId last) {}
+
         @Override
         public void onExecuted(Progress progress) {}
 

@@ -211,6 +211,16 @@ final class TestGroup implements AutoCloseable {
         return started;
     }
 
+    /** Starts a node with other state machines, without waiting for it to restore its state. */
+    DsfmNode launch(String node, StateMachineCatalog catalog) throws Exception {
+        NodeConfig config = config(node);
+        Surroundings surroundings = Surroundings.ofSockets(config, MembersDigest.of(members));
+        DsfmNode launched = DsfmNode.launch(
+                config, false, catalog, surroundings.with(partition.around(node, surroundings.network())));
+        nodes.put(node, launched);
+        return launched;
+    }
+
     /** Starts a new node, which waits until the group adds it. */
     DsfmNode join(String node, String variant) throws Exception {
         List<Integer> ports = FreePorts.find(2);

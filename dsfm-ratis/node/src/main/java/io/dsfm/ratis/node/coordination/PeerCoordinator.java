@@ -392,6 +392,9 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         if (!join.isParticipating()) {
             return NodeState.JOINING;
         }
+        if (execution.isRestoring()) {
+            return NodeState.RESTORING;
+        }
         if (recovery.isRecovering()) {
             return NodeState.RECOVERING;
         }

@@ -12,7 +12,8 @@ import java.nio.ByteBuffer;
  * @param entry the last entry in the sender's log
  * @param watermark the last final result that the sender knows of
  * @param requestId the id of the request, which a reply echoes; otherwise 0
- * @param isRecovering whether the sender may lack entries that it once acknowledged
+ * @param isRecovering whether the sender may lack entries that it once acknowledged; in {@link Kind#EXECUTED}, also
+ *     whether it is still restoring its state
  */
 record ProgressMessage(Kind kind, long term, EntryId entry, Watermark watermark, long requestId, boolean isRecovering) {
 

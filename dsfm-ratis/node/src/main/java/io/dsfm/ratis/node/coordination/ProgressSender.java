@@ -85,8 +85,9 @@ final class ProgressSender {
 
     private void send(String node, Kind kind, long term, EntryId entry, long requestId) {
         recovery.learn(execution.release().released().watermark());
-        ProgressMessage message =
-                new ProgressMessage(kind, term, entry, recovery.watermark(), requestId, recovery.isRecovering());
+        // Leaders of all versions pass over a follower that reports this flag when they choose a successor.
+        boolean cannotLead = recovery.isRecovering() || kind == Kind.EXECUTED && execution.isRestoring();
+        ProgressMessage message = new ProgressMessage(kind, term, entry, recovery.watermark(), requestId, cannotLead);
         MembershipVersion version = kind == Kind.LOG ? members.version() : null;
         send(node, MembershipVersion.appendTo(message.encode(), version));
     }

@@ -79,7 +79,7 @@ public final class Leadership {
     /** Returns the current leader, with a note if this node's state machine has stopped. */
     public Leader leader() {
         Leader leader = members.leader(log.leaderId());
-        return execution.isFit()
+        return execution.isFit() || execution.isRestoring()
                 ? leader
                 : leader.toBuilder()
                         // The CLI, including older versions, matches the start of this message.

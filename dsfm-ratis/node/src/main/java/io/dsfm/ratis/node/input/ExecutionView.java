@@ -63,12 +63,15 @@ public interface ExecutionView {
             public long releasableIndex() {
                 return switch (level) {
                     case LOCAL -> progress().index();
-                    case COVERED -> execution.release().coveredIndex();
-                    // Results are released before Ratis reports the commit, and the next request may arrive in between.
-                    case COMMITTED ->
-                        Math.max(
-                                execution.feed().committed().index(), released().index());
+                    // A commit also releases results, and is the only way while a quorum stores but does not execute.
+                    case COVERED -> Math.max(execution.release().coveredIndex(), committedIndex());
+                    case COMMITTED -> committedIndex();
                 };
+            }
+
+            private long committedIndex() {
+                // Results are released before Ratis reports the commit, and the next request may arrive in between.
+                return Math.max(execution.feed().committed().index(), released().index());
             }
         };
     }

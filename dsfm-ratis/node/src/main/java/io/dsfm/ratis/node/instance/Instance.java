@@ -50,6 +50,8 @@ public final class Instance implements Runnable {
     private static final long IDLE = -1;
     /** How long shutdown waits for a hung state machine. */
     private static final long STOP_MILLIS = 10_000;
+    /** How long shutdown waits for a restore, which normally ends at its next read and has nothing to save. */
+    private static final long STOP_RESTORE_MILLIS = 500;
 
     /** A task that uses the replica between two entries. */
     @FunctionalInterface
@@ -152,7 +154,7 @@ public final class Instance implements Runnable {
     /** Stops the thread and drops pending tasks. If the state machine hangs, its thread is abandoned. */
     public void stop() throws InterruptedException {
         abort();
-        thread.join(STOP_MILLIS);
+        thread.join(state() == InstanceState.RESTORING ? STOP_RESTORE_MILLIS : STOP_MILLIS);
         if (thread.isAlive()) {
             LOG.warn("instance did not stop in time, abandoning its thread: instance={}", this);
         }
@@ -520,6 +522,11 @@ public final class Instance implements Runnable {
     /** Trusts the instance again after a rebuild. Called by the release thread. */
     public void trust() {
         quarantine.readmit();
+    }
+
+    /** Withholds trust until {@link #trustRestored} or {@link #stopUnrestored}. The instance must be paused. */
+    public void awaitRestore() {
+        quarantine.onRestoring();
     }
 
     /** Trusts the instance after its state was restored from a snapshot. The instance must be paused. */

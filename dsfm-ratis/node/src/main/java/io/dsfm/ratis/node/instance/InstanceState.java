@@ -12,6 +12,8 @@ package io.dsfm.ratis.node.instance;
  * REBUILDING           catches up, or is needed for results           OFFERED
  * OFFERED              the release thread accepts its state           TRUSTED
  * any                  restores a snapshot that the node installed    TRUSTED
+ * TRUSTED              the node joins before it restores its state    RESTORING
+ * RESTORING            all instances have restored the snapshot       TRUSTED
  * </pre>
  */
 public enum InstanceState {
@@ -24,5 +26,7 @@ public enum InstanceState {
     /** It was restored from a snapshot and is replaying committed entries, discarding their outcomes. */
     REBUILDING,
     /** It has caught up and queues outcomes again, but the release thread has not yet accepted it. */
-    OFFERED
+    OFFERED,
+    /** The node has just started, and the instance has yet to restore the node's snapshot. */
+    RESTORING
 }

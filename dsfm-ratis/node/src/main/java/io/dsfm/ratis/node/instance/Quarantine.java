@@ -65,6 +65,10 @@ final class Quarantine {
         state.compareAndSet(InstanceState.OFFERED, InstanceState.TRUSTED);
     }
 
+    void onRestoring() {
+        state.set(InstanceState.RESTORING);
+    }
+
     void onRestored() {
         state.set(InstanceState.TRUSTED);
     }

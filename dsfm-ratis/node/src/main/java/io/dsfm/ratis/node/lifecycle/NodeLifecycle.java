@@ -106,6 +106,16 @@ public final class NodeLifecycle {
         termination.get();
     }
 
+    /** Returns a future that completes when {@link #awaitTermination} would return or throw. */
+    public CompletableFuture<Void> termination() {
+        return termination.copy();
+    }
+
+    /** Whether the node has been removed, has failed, or is being closed. */
+    public boolean isEnding() {
+        return state.isEnding();
+    }
+
     private boolean tryEnter(NodeState target) {
         boolean isValid = state.next().contains(target);
         if (isValid) {

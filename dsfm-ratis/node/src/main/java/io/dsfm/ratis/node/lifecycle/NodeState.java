@@ -9,10 +9,13 @@ import java.util.Set;
  * <pre>
  * from          to            when
  * STARTING      JOINING       the data directory is empty or incomplete
+ *               RESTORING     the node has a snapshot, and is not the only voter
  *               RECOVERING    the last shutdown was unclean, and the release level is covered or local
  *               FOLLOWER, LEARNER, OBSERVER    otherwise, according to the membership
  * JOINING       RECOVERING    the node rejoins or is added to an existing group
  *               FOLLOWER, LEARNER, OBSERVER    the node bootstraps a new group
+ *               RESTORING     the incomplete data includes a snapshot
+ * RESTORING     RECOVERING, FOLLOWER, LEARNER, OBSERVER    the instances have restored a snapshot
  * RECOVERING    FOLLOWER, LEARNER, OBSERVER    the log again has every entry that the node may have acknowledged
  * LEARNER       FOLLOWER      the leader promotes the node
  *               OBSERVER      the log lists the node as an observer
@@ -34,7 +37,7 @@ import java.util.Set;
  * STOPPING      STOPPED       all components have stopped
  * </pre>
  *
- * <p>A node never returns to {@code STARTING}, {@code JOINING} or {@code RECOVERING} without a restart. {@link
+ * <p>A node never returns to {@code STARTING}, {@code JOINING}, {@code RESTORING} or {@code RECOVERING} without a restart. {@link
  * NodeLifecycle} holds the current state.
  */
 public enum NodeState {
@@ -42,6 +45,8 @@ public enum NodeState {
     STARTING,
     /** Lacks its data, and polls the other nodes ({@code JoinRule}). Neither votes nor accepts entries. */
     JOINING,
+    /** Stores entries and votes, but has no state yet. Cannot lead, and does not count for {@code covered}. */
+    RESTORING,
     /** May have lost entries that it acknowledged. Accepts entries, but its vote is restricted ({@code VoteRule}). */
     RECOVERING,
     /** A non-voting member that will be promoted. */
@@ -68,8 +73,9 @@ public enum NodeState {
     /** Returns the states that can directly follow this one. */
     Set<NodeState> next() {
         return switch (this) {
-            case STARTING -> orEnd(JOINING, RECOVERING, FOLLOWER, LEARNER, OBSERVER);
-            case JOINING -> orEnd(RECOVERING, FOLLOWER, LEARNER, OBSERVER);
+            case STARTING -> orEnd(JOINING, RESTORING, RECOVERING, FOLLOWER, LEARNER, OBSERVER);
+            case JOINING -> orEnd(RESTORING, RECOVERING, FOLLOWER, LEARNER, OBSERVER);
+            case RESTORING -> orEnd(RECOVERING, FOLLOWER, LEARNER, OBSERVER);
             case RECOVERING -> orEnd(FOLLOWER, LEARNER, OBSERVER);
             case LEARNER -> orEnd(FOLLOWER, OBSERVER);
             case OBSERVER -> orEnd(LEARNER);

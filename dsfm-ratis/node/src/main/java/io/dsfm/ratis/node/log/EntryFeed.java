@@ -232,12 +232,19 @@ public final class EntryFeed {
     /** Checks for a truncation after a leader's append. Needed because Ratis does not report entries without inputs. */
     public void verify(long leaderTerm) {
         while (true) {
+            EntryId newest;
+            synchronized (this) {
+                newest = tail.newest();
+                if (!isOpen || newest.term() == leaderTerm || tail.size() == 0) {
+                    return; // a leader never truncates entries of its own term
+                }
+            }
+            if (log.termAt(newest.index()) == newest.term()) {
+                return; // by Log Matching, the log also has the rest of the tail, which is long after a restart
+            }
             long seen;
             long[] indices;
             synchronized (this) {
-                if (!isOpen || tail.newest().term() == leaderTerm || tail.size() == 0) {
-                    return; // a leader never truncates entries of its own term
-                }
                 seen = changes;
                 indices = tail.uncommittedIndices();
             }

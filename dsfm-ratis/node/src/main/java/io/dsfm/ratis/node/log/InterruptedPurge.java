@@ -36,28 +36,33 @@ public final class InterruptedPurge {
      * @param covered the last entry of an intact snapshot
      */
     public static void finish(Path directory, EntryId covered) throws IOException {
+        delete(obsolete(directory, covered));
+    }
+
+    /** Whether {@link #finish} would delete anything. */
+    public static boolean isPending(Path directory, EntryId covered) throws IOException {
+        return !obsolete(directory, covered).isEmpty();
+    }
+
+    private static List<SegmentName> obsolete(Path directory, EntryId covered) throws IOException {
         long coveredThrough = covered.index();
         List<SegmentName> segments = SegmentName.in(directory);
         for (SegmentName segment : segments) {
             boolean isThere = segment.firstIndex() <= coveredThrough && coveredThrough <= segment.endIndex();
             if (isThere && termAt(segment, coveredThrough) != covered.term()) {
-                delete(segments);
-                return;
+                return segments;
             }
         }
         if (!segments.isEmpty() && segments.get(segments.size() - 1).endIndex() < coveredThrough) {
-            delete(segments);
-            return;
+            return segments;
         }
         for (int i = segments.size() - 1; i > 0; i--) {
             long next = segments.get(i).firstIndex();
             if (segments.get(i - 1).endIndex() < next - 1) {
-                if (next - 1 <= coveredThrough) {
-                    delete(segments.subList(0, i));
-                }
-                return;
+                return next - 1 <= coveredThrough ? segments.subList(0, i) : List.of();
             }
         }
+        return List.of();
     }
 
     /** The term of an entry; {@link #NOT_THERE} if the segment ends before it. */

@@ -5,7 +5,9 @@ import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.entry.InputBatchCodec;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +37,18 @@ public final class RatisLogReader implements EntryFeed.LogReader {
     }
 
     @Override
-    public long termOfInputsAt(long index) throws IOException {
-        LogEntryProto entry = entries().get(index);
-        return entry == null || !entry.hasStateMachineLogEntry() ? UncommittedTail.NO_TERM : entry.getTerm();
+    public long termOfInputsAt(long index) {
+        // Ratis keeps every entry's header in memory, so a long log is not read from disk again.
+        LogEntryHeader[] found;
+        try {
+            found = entries().getEntries(index, index + 1);
+        } catch (IndexOutOfBoundsException e) {
+            return UncommittedTail.NO_TERM; // purged
+        }
+        boolean hasInputs = found.length == 1
+                && found[0] != null
+                && found[0].getLogEntryBodyCase() == LogEntryBodyCase.STATEMACHINELOGENTRY;
+        return hasInputs ? found[0].getTerm() : UncommittedTail.NO_TERM;
     }
 
     @Override

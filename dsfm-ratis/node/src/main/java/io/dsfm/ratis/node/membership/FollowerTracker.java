@@ -97,6 +97,9 @@ public final class FollowerTracker {
         if (report == null) {
             return null;
         }
+        if (report.isRecovering() && report.executedIndex() == EntryId.NONE.index()) {
+            return "it is still restoring its state";
+        }
         return isBehind(report) ? "it is lagging behind the released results" : whyRecovering(report);
     }
 

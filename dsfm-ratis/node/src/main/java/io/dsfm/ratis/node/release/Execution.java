@@ -70,6 +70,8 @@ public final class Execution implements InstanceListener {
     /** Set by {@link #start}, before any instance runs. */
     private Listener listener;
 
+    private volatile boolean isRestoring;
+
     /** Receives progress events, on any thread. */
     public interface Listener {
 
@@ -203,16 +205,62 @@ public final class Execution implements InstanceListener {
      * @throws IOException if the file cannot be read, or an instance or the release thread has stopped
      */
     public Progress restore(Path file, SnapshotFile.Identity identity, EntryId id) throws IOException {
+        pauseAt(id);
+        return load(file, identity, () -> false);
+    }
+
+    /**
+     * Lets the log continue after a snapshot that has not been restored yet. Until {@link #load} returns, appends,
+     * commits and truncations are tracked, but no instance is trusted. The node therefore reports no executed entries,
+     * and is unfit to lead.
+     *
+     * @param id the snapshot's last entry
+     */
+    public void deferRestore(EntryId id) throws IOException {
+        isRestoring = true;
+        pauseAt(id);
+        instances.forEach(Instance::awaitRestore);
+    }
+
+    /** Whether the node has yet to restore the state with which it started. */
+    public boolean isRestoring() {
+        return isRestoring;
+    }
+
+    private void pauseAt(EntryId id) throws IOException {
         instances.forEach(Instance::pause);
-        List<CompletableFuture<Progress>> restored = new ArrayList<>();
         try {
             // Before the feed's commit index moves: it is unknown whether the pending outcomes are committed.
             await(release.suspend(), release::isEnded, "the release thread");
-            feed.restart(id);
+        } catch (ExecutionException e) {
+            throw new IOException("cannot restore the snapshot: entry=" + id + ", " + e.getCause(), e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while restoring a snapshot: entry=" + id, e);
+        }
+        feed.restart(id);
+    }
+
+    /**
+     * Completes a {@linkplain #deferRestore deferred restore}. Otherwise like {@link #restore}.
+     *
+     * @param file the expected snapshot, an older one from which the log continues, or null for the initial state
+     * @param isCancelled makes the restore fail at its next read
+     */
+    public Progress load(@Nullable Path file, SnapshotFile.Identity identity, BooleanSupplier isCancelled)
+            throws IOException {
+        List<CompletableFuture<Progress>> restored = new ArrayList<>();
+        try {
             int attempts = instances.size() > 1 ? ATTEMPTS_WITH_OTHERS : ATTEMPTS_ALONE;
             for (Instance instance : instances) {
+                BooleanSupplier isOver = () -> instance.isEnded() || isCancelled.getAsBoolean();
                 restored.add(instance.replaceState(attempts, replica -> {
-                    SnapshotFile.read(file, identity, replica::restoreSnapshot);
+                    if (file != null) {
+                        SnapshotFile.read(
+                                file,
+                                identity,
+                                (version, in) -> replica.restoreSnapshot(version, new CancellableInput(in, isOver)));
+                    }
                     return null;
                 }));
             }
@@ -226,6 +274,7 @@ public final class Execution implements InstanceListener {
                     instance.trustRestored();
                 }
             }
+            isRestoring = false;
             instances.forEach(Instance::resume);
             return first;
         } catch (ExecutionException e) {
@@ -238,7 +287,10 @@ public final class Execution implements InstanceListener {
 
     /** Returns the restored progress and collects failed instances in {@code lost}. Throws if every host is lost. */
     private Progress awaitRestored(
-            Path file, SnapshotFile.Identity identity, List<CompletableFuture<Progress>> restored, List<Instance> lost)
+            @Nullable Path file,
+            SnapshotFile.Identity identity,
+            List<CompletableFuture<Progress>> restored,
+            List<Instance> lost)
             throws IOException, ExecutionException, InterruptedException {
         Progress first = null;
         for (Instance instance : instances) {
@@ -261,7 +313,7 @@ public final class Execution implements InstanceListener {
             }
             first = progress;
         }
-        return first == null ? withoutVersion(file, identity) : first;
+        return first == null ? withoutVersion(Objects.requireNonNull(file), identity) : first;
     }
 
     private static Progress withoutVersion(Path file, SnapshotFile.Identity identity) throws IOException {

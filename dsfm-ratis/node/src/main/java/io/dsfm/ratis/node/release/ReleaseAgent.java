@@ -19,6 +19,7 @@ import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.proto.Leader;
@@ -462,7 +463,8 @@ public final class ReleaseAgent implements ArbiterEffects {
     }
 
     private long offeredBy(Instance instance) {
-        return arbiter.isTrusted(instance.ordinal()) ? arbiter.offeredPosition(instance.ordinal()) : -1;
+        boolean canAnswer = arbiter.isTrusted(instance.ordinal()) && instance.state() != InstanceState.RESTORING;
+        return canAnswer ? arbiter.offeredPosition(instance.ordinal()) : -1;
     }
 
     private void atNextTurn(Runnable action) {

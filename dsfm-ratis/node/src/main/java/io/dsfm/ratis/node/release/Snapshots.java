@@ -123,7 +123,8 @@ public final class Snapshots {
             publishIfCommitted();
         }
         if ((entriesSince >= policy.everyEntries() || bytesSince >= everyBytes(policy.everyBytes(), lastSizeBytes))
-                && current.get().isDone()) {
+                && current.get().isDone()
+                && !execution.isRestoring()) {
             entriesSince = 0;
             bytesSince = 0;
             take().whenComplete((taken, failure) -> {

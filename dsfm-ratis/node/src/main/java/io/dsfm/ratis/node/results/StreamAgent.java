@@ -129,10 +129,15 @@ public final class StreamAgent implements Runnable {
     /** See {@link io.dsfm.ratis.gateway.NodeService#subscribe}. */
     public void subscribe(Subscribe request, StreamSink sink) {
         if (isStopped) {
-            sink.onEnded(ended(request, StreamEndReason.STREAM_TOO_MANY, request.getFromSequence(), UNAVAILABLE));
+            redirect(request, sink, UNAVAILABLE);
             return;
         }
         command(() -> onSubscribe(request, sink));
+    }
+
+    /** Rejects a subscription with the reason that makes a client try another node. */
+    public void redirect(Subscribe request, StreamSink sink, String detail) {
+        sink.onEnded(ended(request, StreamEndReason.STREAM_TOO_MANY, request.getFromSequence(), detail));
     }
 
     public void credit(long subscriptionId, long bytes, long maxBytes, StreamSink sink) {

@@ -122,6 +122,19 @@ public final class SnapshotFile {
         }
     }
 
+    /** Whether the header names this group and application, and the trailer has the file's length. Reads only these. */
+    static boolean looksIntact(Path file, Identity identity) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            long bytes = channel.size();
+            InputStream in = Channels.newInputStream(channel);
+            readVerified(in, bytes, identity, (version, content) -> {});
+            channel.position(bytes - TRAILER_BYTES);
+            return new DataInputStream(in).readLong() == bytes - TRAILER_BYTES;
+        } catch (IOException e) {
+            return false; // verification reports the problem
+        }
+    }
+
     /** Returns the application version in the file's header. */
     public static int versionOf(Path file) throws IOException {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {

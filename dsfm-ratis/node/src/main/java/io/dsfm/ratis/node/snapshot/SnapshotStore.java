@@ -43,7 +43,8 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: one thread at a time calls {@link #writeTemporary}, {@link #seal} and {@link #publish}; any thread
  * may call {@link #getLatestSnapshot}.
  *
- * <p>Invariants: {@code latest} was verified or written by this process, and no newer snapshot is used.
+ * <p>Invariants: {@code latest} was verified or written by this process, except between {@link #assumeNewest} and
+ * {@link #findNewest}. No newer snapshot is used.
  */
 public final class SnapshotStore implements StateMachineStorage {
 
@@ -61,7 +62,13 @@ public final class SnapshotStore implements StateMachineStorage {
     private volatile @Nullable SingleFileSnapshotInfo latest;
 
     /** A published snapshot. */
-    public record Stored(Path file, long term, long index) {}
+    public record Stored(Path file, long term, long index) {
+
+        /** Returns the last entry in the snapshot. */
+        public EntryId entry() {
+            return new EntryId(term, index);
+        }
+    }
 
     /** A complete snapshot in a temporary file. */
     public record Temporary(Path file, Stored stored) {}
@@ -105,6 +112,22 @@ public final class SnapshotStore implements StateMachineStorage {
     }
 
     /**
+     * Makes the newest snapshot the latest without reading its content. {@link #findNewest} must follow before the
+     * content is used.
+     *
+     * @return null if there is no snapshot, or its header or length is wrong
+     */
+    @Nullable
+    public Stored assumeNewest() throws IOException {
+        Stored newest = list().stream().findFirst().orElse(null);
+        if (newest == null || !SnapshotFile.looksIntact(newest.file(), identity)) {
+            return null;
+        }
+        latest = info(newest, null);
+        return newest;
+    }
+
+    /**
      * Finds the newest intact snapshot, and renames damaged ones.
      *
      * @return null if there never was a snapshot, or if the log is complete from its start
@@ -137,6 +160,7 @@ public final class SnapshotStore implements StateMachineStorage {
                     + ". Restore an intact copy under the same name without " + DAMAGED_SUFFIX
                     + "; " + DamagedDataException.FROM_THE_OTHERS);
         }
+        latest = null;
         return null;
     }
 
@@ -381,7 +405,7 @@ public final class SnapshotStore implements StateMachineStorage {
         return MD5FileUtil.getDigestFileForFile(file.toFile()).toPath();
     }
 
-    private static SingleFileSnapshotInfo info(Stored stored, MD5Hash md5) {
+    private static SingleFileSnapshotInfo info(Stored stored, @Nullable MD5Hash md5) {
         return new SingleFileSnapshotInfo(
                 new FileInfo(stored.file(), md5), TermIndex.valueOf(stored.term(), stored.index()));
     }

@@ -7,6 +7,7 @@ import static io.dsfm.ratis.node.lifecycle.NodeState.JOINING;
 import static io.dsfm.ratis.node.lifecycle.NodeState.LEADER;
 import static io.dsfm.ratis.node.lifecycle.NodeState.RECOVERING;
 import static io.dsfm.ratis.node.lifecycle.NodeState.REMOVED;
+import static io.dsfm.ratis.node.lifecycle.NodeState.RESTORING;
 import static io.dsfm.ratis.node.lifecycle.NodeState.STARTING;
 import static io.dsfm.ratis.node.lifecycle.NodeState.STOPPED;
 import static io.dsfm.ratis.node.lifecycle.NodeState.STOPPING;
@@ -43,7 +44,8 @@ final class NodeLifecycleTest {
     void startupStatesAreNeverEnteredAgain() {
         assertThat(predecessors(STARTING)).isEmpty();
         assertThat(predecessors(JOINING)).containsExactly(STARTING);
-        assertThat(predecessors(RECOVERING)).containsExactly(STARTING, JOINING);
+        assertThat(predecessors(RECOVERING)).containsExactly(STARTING, JOINING, RESTORING);
+        assertThat(predecessors(RESTORING)).containsExactly(STARTING, JOINING);
     }
 
     @Test
