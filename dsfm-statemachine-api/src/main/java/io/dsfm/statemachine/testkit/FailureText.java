@@ -129,7 +129,7 @@ record FailureText(
                 : ".discover(\"" + discovered + "\")";
     }
 
-    private static String creation(StateMachineProvider provider) {
+    static String creation(StateMachineProvider provider) {
         String name = provider.getClass().getCanonicalName();
         return name == null || provider.getClass().isHidden()
                 ? "/* " + provider.variant() + " */"

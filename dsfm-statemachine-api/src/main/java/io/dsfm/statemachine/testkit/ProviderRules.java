@@ -28,6 +28,17 @@ final class ProviderRules {
                     provider.specificationVersion() >= 1,
                     "a specificationVersion from 1",
                     "" + provider.specificationVersion());
+            require(
+                    provider,
+                    provider.minSpecificationVersion() >= 1
+                            && provider.minSpecificationVersion() <= provider.specificationVersion(),
+                    "a minSpecificationVersion from 1 to the specificationVersion",
+                    "" + provider.minSpecificationVersion());
+            require(
+                    provider,
+                    provider.minSpecificationVersion() == first.minSpecificationVersion(),
+                    "the minSpecificationVersion " + first.minSpecificationVersion() + " of the first variant",
+                    "" + provider.minSpecificationVersion());
             require(provider, provider.textFormat() != null, "a textFormat", "null");
             require(
                     provider,

@@ -52,6 +52,23 @@ final class Run {
         return report.withNotes(checkInOtherProcesses());
     }
 
+    /** Runs the checks that apply to variants at an earlier version. */
+    void executeEarlier() {
+        checkSteps();
+        if (options.recording().size() > 0) {
+            return;
+        }
+        try {
+            for (Variant variant : trial.variants()) {
+                if (variant.version() < variant.provider().specificationVersion()) {
+                    new SwitchCheck(variant, options.plan()).run();
+                }
+            }
+        } catch (Mismatch mismatch) {
+            throw text.failure(new Trial.Found(mismatch, -1, new Position()), mismatch.check(), List.of(), 0, true);
+        }
+    }
+
     private void checkProviders() {
         try {
             ProviderRules.check(providers);

@@ -1,6 +1,9 @@
 package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,6 +49,8 @@ public final class StateMachineTestKit {
     private Recording recording = Recording.of();
     private String repeatedBy = "";
     private final List<String> allowed = new ArrayList<>();
+    private final List<StateMachineProvider> previous = new ArrayList<>();
+    private final List<Path> previousJars = new ArrayList<>();
     private boolean isInThisProcessOnly;
     private long seed = 1;
     private long count = DEFAULT_COUNT;
@@ -168,6 +173,23 @@ public final class StateMachineTestKit {
         return this;
     }
 
+    /**
+     * Checks that the variants, while they {@linkplain StateMachineProvider#minSpecificationVersion execute an earlier
+     * version}, produce the same outputs, answers, digests and snapshots as a build of that version.
+     *
+     * @param jar the earlier build, with its dependencies; it is loaded in isolation
+     */
+    public StateMachineTestKit previousBuild(Path jar) {
+        previousJars.add(jar);
+        return this;
+    }
+
+    /** Like {@link #previousBuild(Path)}, for a build whose classes are on the test's class path. */
+    public StateMachineTestKit previousBuild(StateMachineProvider provider) {
+        previous.add(provider);
+        return this;
+    }
+
     /** Sets a command line that reruns the test, to be included in failure messages. */
     public StateMachineTestKit repeatedBy(String commandLine) {
         repeatedBy = commandLine;
@@ -188,6 +210,43 @@ public final class StateMachineTestKit {
         if (variants.size() == 1) {
             variants.add(new Variant(variants.get(0).name() + "/again", providers.get(0), outputBytes));
         }
+        TestKitReport report = prepare(variants, isInThisProcessOnly).execute();
+        if (previous.isEmpty() && previousJars.isEmpty()) {
+            int oldest = providers.get(0).minSpecificationVersion();
+            if (oldest < providers.get(0).specificationVersion()) {
+                runEarlier(oldest, List.of());
+            }
+        }
+        previous.forEach(build -> runEarlier(build.specificationVersion(), List.of(build)));
+        for (Path jar : previousJars) {
+            try (PreviousJar loader = new PreviousJar(jar)) {
+                List<StateMachineProvider> builds =
+                        loader.providers(providers.get(0).application());
+                runEarlier(builds.get(0).specificationVersion(), builds);
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot load the previous build: jar=" + jar, e);
+            }
+        }
+        return report;
+    }
+
+    /** Runs the variants at an earlier version, beside the builds of that version. */
+    private void runEarlier(int version, List<StateMachineProvider> builds) {
+        StateMachineProvider own = providers.get(0);
+        if (version < own.minSpecificationVersion() || version > own.specificationVersion()) {
+            throw new IllegalArgumentException(
+                    "the variants do not execute the previous build's version: version=" + version
+                            + ", accepted: " + own.minSpecificationVersion() + " to " + own.specificationVersion()
+                            + "; lower their minSpecificationVersion");
+        }
+        List<Variant> variants = new ArrayList<>();
+        builds.forEach(build -> variants.add(new Variant(build.variant() + "/previous", build, outputBytes)));
+        providers.forEach(provider ->
+                variants.add(new Variant(provider.variant() + "/version-" + version, provider, outputBytes, version)));
+        prepare(variants, true).executeEarlier();
+    }
+
+    private Run prepare(List<Variant> variants, boolean isInProcess) {
         List<String> names = variants.stream().map(Variant::name).toList();
         StepSource.Plan plan = new StepSource.Plan(names, inputs, queries, seed, count);
         FailureText text = new FailureText(
@@ -196,14 +255,19 @@ public final class StateMachineTestKit {
                 repeatedBy,
                 settings(),
                 recording.size() > 0 ? "" : "seed(" + seed + ").count(" + count + ")");
-        Run.Options options = new Run.Options(plan, recording, List.copyOf(allowed), isInThisProcessOnly);
-        return new Run(providers, new Trial(variants, isRejection), options, text).execute();
+        Run.Options options = new Run.Options(plan, recording, List.copyOf(allowed), isInProcess);
+        return new Run(providers, new Trial(variants, isRejection), options, text);
     }
 
     /** The configuration calls that are needed to reproduce a failure, as Java code. */
     private String settings() {
         StringBuilder settings = new StringBuilder();
         allowed.forEach(prefix -> settings.append(".allow(\"").append(prefix).append("\")"));
+        for (Path jar : previousJars) {
+            settings.append(
+                    ".previousBuild(java.nio.file.Path.of(\"" + jar.toString().replace('\\', '/') + "\"))");
+        }
+        previous.forEach(build -> settings.append(".previousBuild(" + FailureText.creation(build) + ")"));
         if (outputBytes != DEFAULT_OUTPUT_BYTES) {
             settings.append(".outputBytes(").append(outputBytes).append(")");
         }

@@ -44,6 +44,20 @@ final class TestInstance {
         this.inputOffset = inputOffset;
         this.machine = machine;
         this.output = new OutputBuffer(variant.outputBytesMax());
+        context.activeVersion = variant.provider().specificationVersion();
+        switchTo(variant.version());
+    }
+
+    /** Makes a version the active one. */
+    void switchTo(int version) {
+        if (version != context.activeVersion) {
+            context.activeVersion = version;
+            try {
+                machine.onActiveVersion(version);
+            } catch (Throwable e) {
+                throw threw(Mutation.NONE, e, "onActiveVersion(" + version + ")");
+            }
+        }
         readDigest();
     }
 
@@ -295,6 +309,7 @@ final class TestInstance {
 
         private final Position position = new Position();
         private long clientId;
+        private int activeVersion;
         private boolean isOpen;
 
         void open(Position now, long sender) {
@@ -329,6 +344,12 @@ final class TestInstance {
         public long clientId() {
             requireOpen();
             return clientId;
+        }
+
+        @Override
+        public int activeVersion() {
+            requireOpen();
+            return activeVersion;
         }
 
         private void requireOpen() {

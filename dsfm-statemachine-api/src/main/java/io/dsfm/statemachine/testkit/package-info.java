@@ -24,6 +24,9 @@
  *       from then on, and has no old rollback points. Digests and snapshots map one to one. Snapshots are sampled less
  *       often as the state and the run grow.
  *   <li><b>Rollback</b>, including nested points, points after a restore, and point numbers with gaps or above 32 bits.
+ *   <li><b>Earlier versions</b> that the variants also execute get the same checks in this JVM, beside the {@linkplain
+ *       io.dsfm.statemachine.testkit.StateMachineTestKit#previousBuild(java.nio.file.Path) previous build} if there is
+ *       one. So do the switch, its rollback and a downgrade.
  *   <li><b>Queries</b> change nothing.
  *   <li><b>Malformed inputs</b> (truncated, padded, bit-flipped or random) get the same reply from all variants. A
  *       separate run tries extreme lengths from 0 to 65,536 bytes, a node's default limit, and takes snapshots.

@@ -1,18 +1,23 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.proto.SwitchMethod;
 import io.dsfm.ratis.proto.VersionTried;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,8 +27,8 @@ import picocli.CommandLine.Parameters;
         name = "activate",
         description = {
             "Switches the group to another version of the application, keeping all state.",
-            "All nodes switch at the same input, and results are delayed while the state is converted.",
-            "First, each reachable node tries the version on a copy of its state, one node at a time. Nothing changes unless a majority is reachable and every reachable node has the version and can convert the state. The switch is also refused if a shadow has found unintended differences or has compared nothing."
+            "All nodes switch at the same input. Results do not pause if the new build also executes the active version; otherwise they wait while the state is converted.",
+            "First, each reachable node that has to change builds tries the version on a copy of its state, one node at a time. Nothing changes unless a majority is reachable and every reachable node can switch. The switch is also refused if a shadow has found unintended differences or has compared nothing."
         })
 final class ActivateCommand extends GroupCommand {
 
@@ -35,6 +40,16 @@ final class ActivateCommand extends GroupCommand {
             description =
                     "Switch even if a shadow of this version has found unintended differences or has compared nothing.")
     private boolean isDespiteDifferences;
+
+    @Option(names = "--dry-run", description = "Try the version and report the expected pause, but do not switch.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--max-pause",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description = "Refuse to switch if results are expected to pause for longer than this, such as 500ms.")
+    private @Nullable Duration maxPause;
 
     @Override
     public Integer call() throws Exception {
@@ -48,11 +63,38 @@ final class ActivateCommand extends GroupCommand {
                 .map(answer -> answer.address().node())
                 .collect(Collectors.toSet());
         List<NodeAnswer<VersionTried>> tried = tryOut(members, leader.getNode(), reachable);
-        NodeRequests.requirePermitted(tried);
-        requireReady(tried, voters(leader), reachable);
-        print(compared(tried));
-        print(activate());
+        try {
+            NodeRequests.requirePermitted(tried);
+            if (!isDryRun
+                    && reasons(tried, voters(leader), reachable, isDespiteDifferences)
+                            .isEmpty()) {
+                askStandbys(tried, true); // one may have failed or expired while the other nodes were tried
+            }
+            ExpectedPause pause = ExpectedPause.of(tried, version);
+            if (isDryRun && tried.stream().allMatch(ActivateCommand::hasNoProblem)) {
+                pause.describe().ifPresent(this::print);
+            }
+            requireReady(tried, voters(leader), reachable);
+            print(compared(tried));
+            if (!isDryRun && pause.isConversion()) {
+                pause.describe().ifPresent(this::print);
+            }
+            Optional<String> excess = maxPause == null ? Optional.empty() : pause.excessOver(maxPause);
+            if (excess.isPresent()) {
+                throw new CommandException(ExitCode.FAILED, "nothing was changed, because " + excess.get());
+            }
+        } catch (CommandException e) {
+            if (!isDryRun) {
+                askStandbys(tried, false);
+            }
+            throw e;
+        }
+        print(isDryRun ? "dry run: the group can run version " + version + "; nothing was changed" : activate());
         return ExitCode.OK.code();
+    }
+
+    private static boolean hasNoProblem(NodeAnswer<VersionTried> answer) {
+        return answer.value() == null || answer.value().getProblem().isEmpty();
     }
 
     /**
@@ -65,13 +107,28 @@ final class ActivateCommand extends GroupCommand {
         order.sort(Comparator.comparing(member -> member.node().equals(leader)));
         List<NodeAnswer<VersionTried>> tried = new ArrayList<>();
         for (NodeAddress member : order) {
-            NodeAnswer<VersionTried> answer = NodeRequests.ask(member, group, client -> client.tryVersion(version));
+            NodeAnswer<VersionTried> answer = tryOut(member, !isDryRun);
             tried.add(answer);
             if (answer.value() == null && reachable.contains(member.node())) {
                 break;
             }
         }
         return tried;
+    }
+
+    private NodeAnswer<VersionTried> tryOut(NodeAddress member, boolean keepStandby) throws ConfigException {
+        return NodeRequests.ask(
+                member, group, client -> group.progress().follow(client).tryVersion(version, keepStandby));
+    }
+
+    /** Renews or drops the standbys that the trial has left, and replaces those nodes' answers. */
+    private void askStandbys(List<NodeAnswer<VersionTried>> tried, boolean keep) throws ConfigException {
+        for (int i = 0; i < tried.size(); i++) {
+            VersionTried result = tried.get(i).value();
+            if (result != null && result.getMethod() == SwitchMethod.SWITCH_METHOD_STANDBY) {
+                tried.set(i, tryOut(tried.get(i).address(), keep));
+            }
+        }
     }
 
     private static Set<String> voters(Status leader) {
@@ -88,8 +145,10 @@ final class ActivateCommand extends GroupCommand {
             if (Objects.requireNonNull(leader.value()).getSpecificationVersion() == version) {
                 return "the group runs version " + version;
             }
-            NodeAnswer<Activated> answer =
-                    NodeRequests.ask(leader.address(), group, client -> client.activate(version));
+            NodeAnswer<Activated> answer = NodeRequests.ask(
+                    leader.address(),
+                    group,
+                    client -> group.progress().follow(client).activate(version));
             Activated done = answer.value();
             if (done != null && !done.getProblem().isEmpty()) {
                 throw new CommandException(
@@ -100,11 +159,14 @@ final class ActivateCommand extends GroupCommand {
             if (done != null) {
                 return String.format(
                         Locale.ROOT,
-                        "the group runs version %d instead of %d from index %d on; converting the state delayed results by %.1f ms",
+                        "the group runs version %d instead of %d from index %d on; %s",
                         done.getVersion(),
                         done.getFromVersion(),
                         done.getIndex(),
-                        done.getConversionNanos() / 1e6);
+                        done.getConversionNanos() == 0
+                                ? "no conversion was needed"
+                                : "converting the state delayed results by "
+                                        + ExpectedPause.millis(done.getConversionNanos()));
             }
             boolean isRefused = answer.exitCode() == ExitCode.FAILED || answer.exitCode() == ExitCode.NOT_PERMITTED;
             if (isRefused && !GroupLeader.isTransient(answer)) {

@@ -15,6 +15,7 @@ import io.dsfm.ratis.replay.ReplayListener;
 import io.dsfm.ratis.replay.ReplayRange;
 import io.dsfm.ratis.replay.VersionReplay;
 import io.dsfm.ratis.replay.stored.StoredData;
+import io.dsfm.ratis.version.Builds;
 import io.dsfm.ratis.version.ComparedVersions;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -227,17 +229,24 @@ final class ReplayCommand extends DsfmCommand {
                 StateMachineCatalog.load().providers());
     }
 
-    /** Returns the two versions to compare if one variant's version differs from the data's; otherwise null. */
+    /** Returns the two versions to compare, or null if the variants are of one version that executes the data's. */
     private static @Nullable ComparedVersions versions(StoredData data, List<Named> named) throws ConfigException {
         int version = data.identity().specificationVersion();
         List<Named> own = named.stream()
-                .filter(each -> each.provider().specificationVersion() == version)
+                .filter(each -> Builds.executes(each.provider(), version))
+                .sorted(Comparator.comparingInt(each -> each.provider().specificationVersion()))
                 .toList();
-        if (own.size() == named.size()) {
+        long builds = named.stream()
+                .map(each -> each.provider().specificationVersion())
+                .distinct()
+                .count();
+        if (own.size() == named.size() && builds <= 1) {
             return null;
         }
-        Named other =
-                named.stream().filter(each -> !own.contains(each)).findFirst().orElseThrow();
+        Named other = named.stream()
+                .filter(each -> own.isEmpty() || !each.equals(own.get(0)))
+                .findFirst()
+                .orElseThrow();
         if (own.isEmpty()) {
             throw new ConfigException(new Problem(
                     "replay of " + data.directory(),
@@ -247,7 +256,7 @@ final class ReplayCommand extends DsfmCommand {
                             + data.identity().application() + "'",
                     "version " + version + ", which wrote the data; or use --compare with a variant of that version"));
         }
-        return new ComparedVersions(own.get(0).provider(), own.get(0).name(), other.provider(), other.name());
+        return new ComparedVersions(own.get(0).provider(), own.get(0).name(), version, other.provider(), other.name());
     }
 
     private ExitCode compareVersions(

@@ -51,11 +51,14 @@ public final class HostConnector {
         }
     }
 
-    /** Switches to the transport that the host chose in its response. */
-    public void switchOver(Map<String, String> welcome) {
+    /** Switches to the transport that the host chose in its response.
+     *
+     * @param shouldSpin whether to spend CPU time on a quicker response
+     */
+    public void switchOver(Map<String, String> welcome, boolean shouldSpin) {
         SharedMemory shared = memory;
         if (shared != null && Boolean.parseBoolean(welcome.get(Handshake.MEMORY))) {
-            link = MemoryLink.ofNode(shared, in, out, lengthMax);
+            link = MemoryLink.ofNode(shared, in, out, lengthMax, shouldSpin);
         } else {
             unmap();
             link = new PipeLink(in, out).limit(lengthMax);

@@ -28,9 +28,12 @@ final class MemoryLink implements Link {
     private static final long NODE_SPIN_NANOS = 50_000;
 
     private static final int FEW_CORES = 2;
-    /** The host spins less on a small machine, since more work may not come and other threads need the core. */
-    private static final long HOST_SPIN_NANOS =
-            Runtime.getRuntime().availableProcessors() > FEW_CORES ? NODE_SPIN_NANOS : 5_000;
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
+    /**
+     * The host spins less on a small machine, since more work may not come and other threads need the core. With one
+     * core, as for a shadow, it blocks at once: on a busy machine, each yield would cost it a whole time slice.
+     */
+    private static final long HOST_SPIN_NANOS = CORES > FEW_CORES ? NODE_SPIN_NANOS : CORES > 1 ? 5_000 : 0;
 
     private static final int SPINS_PER_CLOCK_READ = 32;
 
@@ -77,7 +80,8 @@ final class MemoryLink implements Link {
     }
 
     /** Creates the node's end, which accepts messages of up to {@code lengthMax} bytes. */
-    static MemoryLink ofNode(SharedMemory memory, InputStream wakes, OutputStream waker, int lengthMax) {
+    static MemoryLink ofNode(
+            SharedMemory memory, InputStream wakes, OutputStream waker, int lengthMax, boolean shouldSpin) {
         return new MemoryLink(
                 memory.toProcess(),
                 memory.toNode(),
@@ -85,7 +89,7 @@ final class MemoryLink implements Link {
                 memory.process(),
                 wakes,
                 waker,
-                NODE_SPIN_NANOS,
+                shouldSpin ? NODE_SPIN_NANOS : 0,
                 lengthMax);
     }
 
@@ -189,7 +193,7 @@ final class MemoryLink implements Link {
             return;
         }
         long startNanos = System.nanoTime();
-        do {
+        for (long spunNanos = 0; spunNanos < spinNanos; spunNanos = System.nanoTime() - startNanos) {
             for (int i = 0; i < SPINS_PER_CLOCK_READ; i++) {
                 Thread.onSpinWait();
                 if (tryReceive(into)) {
@@ -197,7 +201,7 @@ final class MemoryLink implements Link {
                 }
             }
             Thread.yield();
-        } while (System.nanoTime() - startNanos < spinNanos);
+        }
         onWait();
         self.sleep();
         while (!tryReceive(into)) {

@@ -144,7 +144,7 @@ final class NodeParts {
                 store,
                 execution,
                 dataVersion,
-                index -> log.purge(transfers.purgeableThrough(index)),
+                index -> log.purge(execution.feed().pins().purgeableThrough(transfers.purgeableThrough(index))),
                 snapshotProblems,
                 Snapshots::sealInBackground);
         versions = new VersionChange(execution, snapshots, dataVersion, members, directory);

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
@@ -52,7 +53,9 @@ final class VariantRun {
     record Step(Outcome outcome, long digest) {}
 
     private Replica create(int version) {
-        return versions.replica(version, outputBytesMax);
+        Replica created = versions.replica(version, outputBytesMax);
+        created.digests(StateDigests.NONE); // the replay asks for the digests that it needs
+        return created;
     }
 
     /** Resets to the initial state of a version, or of the variant's own for {@link Versions#ANY}. */

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.version.Findings.Compared;
@@ -51,6 +52,7 @@ public final class VersionPair {
     /** Records a lost host process. Deferred until a new one runs, since the node may just be shutting down. */
     private @Nullable Runnable lastLoss;
 
+    private volatile boolean isRestoring;
     private boolean isStale = true;
     private long retryNanos;
     private long backoffNanos;
@@ -78,6 +80,7 @@ public final class VersionPair {
                 versions.laterVersion(),
                 outputBytesMax);
         this.replica = new Replica(machine, versions.earlierVersion(), new NoVersionChanges(), outputBytesMax);
+        replica.digests(StateDigests.NONE);
         this.later = later;
         this.findings = findings;
         this.newKinds = newKinds;
@@ -143,10 +146,20 @@ public final class VersionPair {
         return machine.second() != null;
     }
 
+    /** Whether the later version is being restored from the earlier one's state. Any thread may ask. */
+    public boolean isRestoring() {
+        return isRestoring;
+    }
+
     private void restoreIfStale() {
         boolean isWanted = isStale && replica.sequence() >= comparedThrough;
         if (isWanted && nanoClock.getAsLong() - retryNanos >= 0) {
-            tryRestore();
+            isRestoring = true;
+            try {
+                tryRestore();
+            } finally {
+                isRestoring = false;
+            }
         }
     }
 

@@ -55,7 +55,7 @@ final class LinkTest {
     @Test
     void aMessageInPartsEndsAtTheLimit() throws IOException {
         SharedMemory memory = SharedMemory.create(directory.resolve("memory"));
-        MemoryLink node = MemoryLink.ofNode(memory, InputStream.nullInputStream(), NOWHERE, 200_000);
+        MemoryLink node = MemoryLink.ofNode(memory, InputStream.nullInputStream(), NOWHERE, 200_000, true);
         MemoryLink process = MemoryLink.ofProcess(memory, InputStream.nullInputStream(), NOWHERE);
         byte[] bytes = new byte[199_000];
         Message received = new Message();

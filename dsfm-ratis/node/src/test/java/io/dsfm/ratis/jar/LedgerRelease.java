@@ -22,6 +22,8 @@ public final class LedgerRelease {
                 @Override public String application() { return "ledger"; }
                 @Override public String variant() { return "plain"; }
                 @Override public int specificationVersion() { return @VERSION@; }
+                @Override public int minSpecificationVersion() { return "@RULES@".contains("both") ? 1 : @VERSION@; }
+                @Override public boolean canDowngradeTo(int earlier) { return "@RULES@".contains("back"); }
                 @Override public boolean readsSnapshotsOf(int other) { return other == @VERSION@ - 1; }
                 @Override public StateMachine create() { return new Ledger(); }
 
@@ -74,12 +76,12 @@ public final class LedgerRelease {
 
             public final class Ledger implements StateMachine, Revertible {
                 private static final String RULES = "@RULES@";
-                private static final int VERSION = @VERSION@;
                 /** Stays with the thread, as buffers of real programs do. */
                 private static final ThreadLocal<Ledger> LAST = new ThreadLocal<>();
                 private static int made;
 
                 private final TreeMap<Long, long[]> marks = new TreeMap<>();
+                private int active = @VERSION@;
                 private long count;
                 private long digest = Digest64.EMPTY;
                 private long timersFired;
@@ -107,7 +109,7 @@ public final class LedgerRelease {
                     }
                     count += RULES.contains("wrong") && text.equals("odd") ? 2 : 1;
                     digest = Digest64.append(digest, bytes, 0, bytes.length);
-                    if (VERSION > 1 && text.startsWith("pay")) {
+                    if (context.activeVersion() > 1 && text.startsWith("pay")) {
                         fees++;
                         outputs.event(3, ByteBuffer.allocate(8).putLong(0, fees).array());
                     }
@@ -142,14 +144,14 @@ public final class LedgerRelease {
                 public void writeSnapshot(OutputStream out) throws IOException {
                     out.write(state());
                     new DataOutputStream(out).writeUTF("ledger");
-                    if (VERSION > 1) {
+                    if (active > 1) {
                         new DataOutputStream(out).writeLong(fees);
                     }
                 }
 
                 @Override
                 public void restoreSnapshot(InputStream in) throws IOException {
-                    restoreSnapshot(VERSION, in);
+                    restoreSnapshot(active, in);
                 }
 
                 @Override
@@ -167,9 +169,15 @@ public final class LedgerRelease {
                 }
 
                 @Override
+                public void onActiveVersion(int version) {
+                    active = version;
+                    fees = version > 1 ? fees : 0;
+                }
+
+                @Override
                 public long digest() {
                     long all = Digest64.append(Digest64.append(Digest64.mix(count), digest), timersFired);
-                    return VERSION > 1 ? Digest64.append(all, fees) : all;
+                    return active > 1 ? Digest64.append(all, fees) : all;
                 }
 
                 @Override
@@ -201,7 +209,7 @@ public final class LedgerRelease {
      *
      * @param rules words: {@code wrong} counts the input {@code odd} twice, {@code throws} throws at {@code throw}, {@code
      *     hangs} does not return from {@code hang}, {@code greedy} runs out of memory at {@code grow}, and {@code unable}
-     *     restores no snapshot
+     *     restores no snapshot. With {@code both}, it also executes version 1, and with {@code back} it can return to it
      */
     public static Path make(Path jar, String rules) {
         return make(jar, 1, rules);
@@ -213,7 +221,7 @@ public final class LedgerRelease {
         return Releases.compile(
                 jar,
                 "ledger.Release",
-                PROVIDER.replace("@VERSION@", number),
+                PROVIDER.replace("@VERSION@", number).replace("@RULES@", rules),
                 MACHINE.replace("@VERSION@", number).replace("@RULES@", rules));
     }
 }

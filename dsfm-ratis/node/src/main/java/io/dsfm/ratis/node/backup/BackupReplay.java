@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.entry.InputBatchCodec;
 import io.dsfm.ratis.node.backup.RestoreException.Kind;
@@ -45,6 +46,7 @@ final class BackupReplay {
         this.replica = new ProviderVersions(
                         Stream.concat(Stream.of(provider), others.stream()).toList())
                 .replica(backup.header().origin().specificationVersion(), OUTPUT_BYTES_MAX);
+        replica.digests(StateDigests.NONE);
     }
 
     /**

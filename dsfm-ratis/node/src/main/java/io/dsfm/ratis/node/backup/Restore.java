@@ -19,6 +19,7 @@ import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.node.log.StoredVote;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.version.Builds;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -121,7 +122,7 @@ public final class Restore {
     private void requireCompatible(Origin origin) throws ConfigException {
         if (!origin.application().equals(config.application())
                 || Stream.concat(Stream.of(provider), others.stream())
-                        .noneMatch(build -> build.specificationVersion() == origin.specificationVersion())) {
+                        .noneMatch(build -> Builds.executes(build, origin.specificationVersion()))) {
             throw new ConfigException(new Problem(
                     where,
                     "application",

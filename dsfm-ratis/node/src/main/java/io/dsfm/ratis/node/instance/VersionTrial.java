@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.log.LogPins;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.version.TrialFile;
 import io.dsfm.statemachine.StateMachine;
@@ -165,9 +166,12 @@ public final class VersionTrial {
      * the heap never holds three states.
      */
     private boolean copyState(TrialFile file) throws IOException {
-        Replica copy = copies.restore(request.feed().committed().index(), in -> TrialFile.watch(in, this::onStep));
-        phase = "catching up with the log";
-        catchUp(copy);
+        Replica copy;
+        try (LogPins.Pin pin = request.feed().pins().pin()) {
+            copy = copies.restore(request.feed().committed().index(), in -> TrialFile.watch(in, this::onStep));
+            phase = "catching up with the log";
+            catchUp(copy, pin);
+        }
         if (copies.canSwitchInPlace(copy.version(), request.version())) {
             follow(copy);
             return false;
@@ -194,11 +198,12 @@ public final class VersionTrial {
         steppedNanos = System.nanoTime();
     }
 
-    private void catchUp(Replica copy) throws IOException {
+    private void catchUp(Replica copy, LogPins.Pin pin) throws IOException {
         long leastLag = Long.MAX_VALUE;
         long gainedNanos = System.nanoTime();
         while (executeNext(copy, request.feed().committed().index())) {
             onStep();
+            pin.moveTo(copy.lastIndex());
             long lag = request.feed().committed().index() - copy.lastIndex();
             if (lag < leastLag) {
                 leastLag = lag;

@@ -71,6 +71,7 @@ public final class EntryFeed {
     private static final Next PURGED = new Next(0, NOT_TRUNCATED, null, true);
 
     private final LogReader log;
+    private final LogPins pins = new LogPins(System::nanoTime);
     private final UncommittedTail tail = new UncommittedTail();
     private final RecentEntries recent = new RecentEntries();
     private final long[] rollbackIndex;
@@ -360,6 +361,11 @@ public final class EntryFeed {
             read = log.read(index);
         }
         return read;
+    }
+
+    /** Returns the pins of the readers that use {@link #read}. */
+    public LogPins pins() {
+        return pins;
     }
 
     /** Whether an entry or a truncation is pending for a reader that has executed up to {@code executedIndex}. */

@@ -30,6 +30,12 @@ final class HostCommand {
     /** Half the JVM's default, since a shadow runs two processes. */
     private static final String LESS_MEMORY = "-XX:MaxRAMPercentage=12.5";
 
+    /**
+     * On a contended core, this gives a shadow's process a third of the time of a normal thread. At 19 it would get a
+     * seventieth, and hardly advance.
+     */
+    private static final String NICENESS = "5";
+
     private static final List<String> LOW_PRIORITY = lowPriority();
 
     private HostCommand() {}
@@ -85,7 +91,7 @@ final class HostCommand {
         for (String directory : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
             Path nice = Path.of(directory, "nice");
             if (!directory.isEmpty() && Files.isExecutable(nice)) {
-                return List.of(nice.toString(), "-n", "19");
+                return List.of(nice.toString(), "-n", NICENESS);
             }
         }
         return List.of();

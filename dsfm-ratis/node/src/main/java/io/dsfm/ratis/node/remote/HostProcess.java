@@ -9,6 +9,7 @@ import io.dsfm.ratis.host.Link;
 import io.dsfm.ratis.host.Message;
 import io.dsfm.ratis.host.MessageType;
 import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.thread.HangDetector;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,14 +26,16 @@ import org.slf4j.LoggerFactory;
  * call {@link #kill}.
  *
  * <p>Failure: a process that does not respond within the timeout is killed, which unblocks the caller with an
- * {@link IOException}.
+ * {@link IOException}. For a shadow, time spent waiting for a CPU does not count; see {@link HangDetector}.
  */
 final class HostProcess {
 
     /** The timeout for the handshake. */
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
     /** The minimum timeout for operations on the whole state, such as a restore. */
-    static final Duration STATE_TIMEOUT_MIN = Duration.ofMinutes(1);
+    private static final Duration STATE_TIMEOUT_MIN = Duration.ofMinutes(1);
+
+    private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
     private static final Logger LOG = LoggerFactory.getLogger(HostProcess.class);
     private static final long PERIOD_MILLIS = 50;
@@ -40,6 +43,7 @@ final class HostProcess {
     private final Process process;
     private final HostConnector connector;
     private final String label;
+    private final boolean isShadow;
     private final Runnable onEnd;
     private volatile Duration timeout = START_TIMEOUT;
     private volatile boolean isKilled;
@@ -50,7 +54,8 @@ final class HostProcess {
     private volatile boolean acceptsReplayFlag;
     private volatile String why = "it exited unexpectedly";
 
-    private HostProcess(Process process, HostConnector connector, String label, Runnable onEnd) {
+    private HostProcess(Process process, HostConnector connector, String label, boolean isShadow, Runnable onEnd) {
+        this.isShadow = isShadow;
         this.process = process;
         this.connector = connector;
         this.label = label;
@@ -70,6 +75,7 @@ final class HostProcess {
                 process,
                 new HostConnector(process.getInputStream(), process.getOutputStream()),
                 profile.label(),
+                profile.isShadow(),
                 onEnd);
         Daemons.start("process-" + profile.label(), host::watch);
         return host;
@@ -85,7 +91,7 @@ final class HostProcess {
             throw new IOException("unexpected response to the handshake: type=" + message.type());
         }
         Map<String, String> welcome = message.readPairs();
-        connector.switchOver(welcome);
+        connector.switchOver(welcome, !isShadow);
         acceptsReplayFlag = Boolean.parseBoolean(welcome.get(Handshake.REPLAY_FLAG));
         return welcome;
     }
@@ -114,6 +120,17 @@ final class HostProcess {
         timeout = limit;
     }
 
+    /**
+     * Returns the timeout for an operation on the whole state. A shadow has none: nothing waits for it, and a new
+     * process would only start the same work over.
+     */
+    Duration stateTimeout(Duration inputTimeout) {
+        if (isShadow) {
+            return UNLIMITED;
+        }
+        return inputTimeout.compareTo(STATE_TIMEOUT_MIN) > 0 ? inputTimeout : STATE_TIMEOUT_MIN;
+    }
+
     /** Whether the process was killed for not responding in time. */
     boolean hasTimedOut() {
         return hasTimedOut;
@@ -122,6 +139,10 @@ final class HostProcess {
     /** Returns the host's heap usage in percent, or 0 if unknown. Only for the link's thread. */
     int heapPercent() {
         return connector.heapPercent();
+    }
+
+    boolean isShadow() {
+        return isShadow;
     }
 
     boolean isAlive() {
@@ -145,6 +166,7 @@ final class HostProcess {
     private void watch() {
         long seen = 0;
         long waitedNanos = 0;
+        HangDetector detector = null;
         long lastNanos = System.nanoTime();
         try {
             while (!process.waitFor(PERIOD_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -156,7 +178,11 @@ final class HostProcess {
                 boolean isWaiting = waits == seen && waits % 2 != 0;
                 waitedNanos = isWaiting ? waitedNanos + passedNanos : 0;
                 seen = waits;
-                if (waitedNanos > timeout.toNanos() && !isKilled) {
+                if (!isWaiting) {
+                    detector = null;
+                } else if (detector == null) {
+                    detector = new HangDetector(timeout.toNanos(), cpuNanos());
+                } else if (detector.isHanging(waitedNanos, cpuNanos()) && !isKilled) {
                     hasTimedOut = true;
                     kill("it did not respond for " + timeout.toMillis() + " ms");
                 }
@@ -167,6 +193,13 @@ final class HostProcess {
         connector.link().onEnded();
         LOG.info("host process exited: instance={}, pid={}, status={}, {}", label, pid(), exit(), why);
         onEnd.run();
+    }
+
+    /** Results wait for other instances, so only a shadow's CPU time matters. */
+    private long cpuNanos() {
+        return isShadow
+                ? process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos()
+                : 0;
     }
 
     private Object exit() {

@@ -63,8 +63,7 @@ class RemoteMachine implements PipelinedMachine {
         this.process = process;
         this.link = process.link();
         this.timeout = timeout;
-        this.stateTimeout =
-                timeout.compareTo(HostProcess.STATE_TIMEOUT_MIN) > 0 ? timeout : HostProcess.STATE_TIMEOUT_MIN;
+        this.stateTimeout = process.stateTimeout(timeout);
         process.timeout(timeout);
     }
 
@@ -231,7 +230,7 @@ class RemoteMachine implements PipelinedMachine {
         try {
             while (length >= 0) {
                 out.write(buffer, 0, length);
-                length = readChunk(chunks, buffer, timeout);
+                length = readChunk(chunks, buffer, process.isShadow() ? stateTimeout : timeout);
             }
         } catch (IOException e) {
             exchange(chunks::drain);

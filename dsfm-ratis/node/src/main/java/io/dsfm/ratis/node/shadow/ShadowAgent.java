@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.log.LogPins;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.CandidateStatus;
@@ -30,7 +31,8 @@ import org.slf4j.event.Level;
 
 /**
  * Runs one shadow. It executes the committed log at its own pace on both the group's version and the shadow's version,
- * and compares their outputs. If the log it needs was purged, it skips to the newest snapshot.
+ * and compares their outputs. It pins the log during a restore. If the log it needs was later
+ * purged, it skips to the newest snapshot.
  *
  * <p>Threading: a dedicated thread; any thread may stop it and read its findings.
  *
@@ -68,10 +70,16 @@ public final class ShadowAgent {
     private ShadowSetup setup;
     private volatile @Nullable MachineFactory earlier;
     private volatile @Nullable MachineFactory later;
+    private volatile @Nullable VersionPair running;
     private volatile Cursor cursor = new Cursor(0, 0, 0);
     private volatile String problem = "";
     /** When the current entry started executing; 0 between entries. */
     private volatile long busySinceNanos;
+
+    /** A version change that the shadow has found in the log. It can start over only from a later snapshot. */
+    private int switchedTo;
+
+    private long switchedAfterSnapshot = Long.MIN_VALUE;
 
     private @Nullable FindingsFile file;
     private long savedNanos = System.nanoTime();
@@ -138,6 +146,8 @@ public final class ShadowAgent {
                         "the group switched versions, restarting the shadow: shadow={}, version={}",
                         next.profile().label(),
                         e.version());
+                switchedTo = e.version();
+                switchedAfterSnapshot = store.latestIndex();
             } catch (IOException
                     | RuntimeException
                     | Error e) { // catch whatever the shadow throws, since an uncaught exception stops the node
@@ -197,7 +207,12 @@ public final class ShadowAgent {
     private boolean chooseBaseline() throws IOException {
         SnapshotStore.Stored newest = store.newestThrough(feed.committed().index());
         int version = newest == null ? store.identity().specificationVersion() : SnapshotFile.versionOf(newest.file());
-        isInUse = version == next.version() && !isRetest();
+        boolean isOutdated = version != switchedTo && store.latestIndex() == switchedAfterSnapshot;
+        isInUse = (isOutdated ? switchedTo : version) == next.version() && !isRetest();
+        if (isOutdated) {
+            problem = isInUse ? "" : "waiting for a snapshot of version " + switchedTo + ", which the group runs";
+            return false;
+        }
         Build build = installed.stream()
                 .filter(each -> Builds.executes(each.provider(), version))
                 .findFirst()
@@ -230,6 +245,7 @@ public final class ShadowAgent {
 
     private void dispose() {
         List<MachineFactory> used = factories();
+        running = null;
         earlier = null;
         later = null;
         used.forEach(MachineFactory::dispose);
@@ -259,30 +275,64 @@ public final class ShadowAgent {
                 findings,
                 (kind, recording) -> search.offer(setup, findings, kind, recording),
                 System::nanoTime);
-        restore(pair);
+        running = pair;
         while (!isStopped) {
+            try (LogPins.Pin pin = feed.pins().pin()) {
+                long startNanos = System.nanoTime();
+                restore(pair);
+                compareRetained(pair, pin, startNanos);
+            }
+        }
+    }
+
+    /**
+     * Compares entries until the shadow is stopped, or the log that it needs is purged. The pin stays for as long again
+     * as both versions took to restore, so that even a shadow that keeps falling behind compares half of the time.
+     */
+    private void compareRetained(VersionPair pair, LogPins.Pin pin, long startNanos) throws IOException {
+        long restoreNanos = Long.MAX_VALUE;
+        while (!isStopped) {
+            long index = pair.replica().lastIndex();
+            pin.moveTo(index);
             long committed = feed.committed().index();
-            InputBatch batch = pair.replica().lastIndex() < committed
-                    ? feed.read(pair.replica().lastIndex(), committed)
-                    : null;
+            InputBatch batch;
+            try {
+                batch = index < committed ? feed.read(index, committed) : null;
+            } catch (IOException e) {
+                if (store.latestIndex() > index) {
+                    return;
+                }
+                throw e;
+            }
             if (batch == null) {
+                pin.close();
                 LockSupport.parkNanos(this, POLL_NANOS);
-                continue;
+            } else {
+                compare(pair, batch);
+                long elapsedNanos = System.nanoTime() - startNanos;
+                restoreNanos = pair.isComparing() ? Math.min(restoreNanos, elapsedNanos) : restoreNanos;
+                if (elapsedNanos / 2 > restoreNanos) {
+                    pin.close();
+                }
             }
-            busySinceNanos = System.nanoTime();
-            CheckpointMismatch mismatch = pair.execute(batch);
-            busySinceNanos = 0;
-            cursor = new Cursor(batch.index(), pair.replica().sequence(), own.heapPercent());
-            problem = "";
-            if (mismatch != null) {
-                throw new IOException("the baseline's outputs differ from the group's released results: sequence="
-                        + mismatch.sequence());
-            }
-            long sinceSaved = System.nanoTime() - savedNanos;
-            if (sinceSaved > SAVE_NANOS
-                    || sinceSaved > SAVE_DIFFERENCE_NANOS && findings.unintended() > saved.getUnintended()) {
-                save();
-            }
+        }
+    }
+
+    private void compare(VersionPair pair, InputBatch batch) throws IOException {
+        busySinceNanos = System.nanoTime();
+        CheckpointMismatch mismatch = pair.execute(batch);
+        busySinceNanos = 0;
+        MachineFactory own = later;
+        cursor = new Cursor(batch.index(), pair.replica().sequence(), own == null ? 0 : own.heapPercent());
+        problem = "";
+        if (mismatch != null) {
+            throw new IOException(
+                    "the baseline's outputs differ from the group's released results: sequence=" + mismatch.sequence());
+        }
+        long sinceSaved = System.nanoTime() - savedNanos;
+        if (sinceSaved > SAVE_NANOS
+                || sinceSaved > SAVE_DIFFERENCE_NANOS && findings.unintended() > saved.getUnintended()) {
+            save();
         }
     }
 
@@ -350,7 +400,11 @@ public final class ShadowAgent {
     private String problem(VersionComparison found) {
         long since = busySinceNanos;
         if (since != 0 && System.nanoTime() - since > HANGING_NANOS) {
-            return "stuck on one input: the text format or 'intentOf' may be hanging";
+            VersionPair pair = running;
+            return pair != null && pair.isRestoring()
+                    ? "still restoring the state after " + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - since)
+                            + " minutes"
+                    : "stuck on one input: the text format or 'intentOf' may be hanging";
         }
         return problem.isEmpty() ? found.getTrouble() : problem;
     }

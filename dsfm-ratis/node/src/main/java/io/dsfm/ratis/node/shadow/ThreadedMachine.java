@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.shadow;
 
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.thread.HangDetector;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Objects;
@@ -31,23 +33,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class ThreadedMachine implements StateMachine {
 
-    /** The minimum timeout for operations on the whole state. */
-    private static final Duration STATE_TIMEOUT_MIN = Duration.ofMinutes(1);
+    private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(1);
+    /** For operations on the whole state, which a new machine would only start over. */
+    private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
+
+    private static final long CHECK_MILLIS = 50;
 
     private final ExecutorService executor;
     private final Duration timeout;
+    private volatile long threadId;
     private volatile boolean isHanging;
     private @Nullable StateMachine machine;
 
     /** Creates an empty wrapper. Call {@link #begin} next. */
     ThreadedMachine(String label, Duration timeout) {
         this.timeout = timeout;
-        this.executor = Executors.newSingleThreadExecutor(Daemons.named("shadow-" + label));
+        this.executor = Executors.newSingleThreadExecutor(task -> {
+            Thread thread = Daemons.named("shadow-" + label).newThread(task);
+            threadId = thread.getId();
+            return thread;
+        });
     }
 
     /** Creates the state machine on the dedicated thread, since its constructor may hang too. */
     void begin(Supplier<StateMachine> source) {
-        machine = call(STATE_TIMEOUT_MIN, source::get);
+        machine = call(CREATE_TIMEOUT, source::get);
     }
 
     private StateMachine machine() {
@@ -62,7 +72,7 @@ final class ThreadedMachine implements StateMachine {
             throw new MachineLostException("the state machine is closed", e);
         }
         try {
-            return result.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return await(result, limit);
         } catch (TimeoutException e) {
             isHanging = true;
             executor.shutdownNow();
@@ -73,6 +83,23 @@ final class ThreadedMachine implements StateMachine {
         } catch (ExecutionException e) {
             // Errors and checked exceptions are wrapped.
             throw e.getCause() instanceof RuntimeException thrown ? thrown : new IllegalStateException(e.getCause());
+        }
+    }
+
+    private <T> T await(Future<T> result, Duration limit)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        long startNanos = System.nanoTime();
+        HangDetector detector = null;
+        while (true) {
+            try {
+                return result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                long cpuNanos = ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
+                detector = detector == null ? new HangDetector(limit.toNanos(), cpuNanos) : detector;
+                if (executor.isShutdown() || detector.isHanging(System.nanoTime() - startNanos, cpuNanos)) {
+                    throw e;
+                }
+            }
         }
     }
 
@@ -121,7 +148,7 @@ final class ThreadedMachine implements StateMachine {
 
     private void transfer(Transfer transfer) throws IOException {
         try {
-            call(timeout.compareTo(STATE_TIMEOUT_MIN) > 0 ? timeout : STATE_TIMEOUT_MIN, () -> {
+            call(UNLIMITED, () -> {
                 try {
                     transfer.run();
                 } catch (IOException e) {
@@ -141,6 +168,6 @@ final class ThreadedMachine implements StateMachine {
 
     @Override
     public long digest() {
-        return call(timeout, () -> machine().digest());
+        return call(UNLIMITED, () -> machine().digest());
     }
 }

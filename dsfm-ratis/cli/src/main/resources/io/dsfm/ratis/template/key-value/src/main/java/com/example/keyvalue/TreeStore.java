@@ -15,6 +15,8 @@ import java.util.TreeMap;
 final class TreeStore implements StateMachine {
 
     private final TreeMap<String, Entry> entries = new TreeMap<>();
+    /** The sum of the entries' digests. It is updated with every change, so that {@link #digest} never scans. */
+    private long digest;
 
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
@@ -40,14 +42,28 @@ final class TreeStore implements StateMachine {
             timerId = context.sequence(); // sequences are unique, so they make good timer ids
             outputs.scheduleTimer(timerId, context.timestampNanos() + command.millisToLive() * 1_000_000);
         }
-        entries.put(command.key(), new Entry(command.key(), timerId, command.value()));
+        add(new Entry(command.key(), timerId, command.value()));
         outputs.reply(Reply.of(Reply.OK));
     }
 
     private void remove(String key, Outputs outputs) {
-        Entry old = entries.remove(key);
+        Entry old = delete(key);
         cancelTimer(old, outputs);
         outputs.reply(Reply.of(old == null ? Reply.NOT_FOUND : Reply.OK));
+    }
+
+    private void add(Entry entry) {
+        delete(entry.key());
+        entries.put(entry.key(), entry);
+        digest += entry.digest();
+    }
+
+    private Entry delete(String key) {
+        Entry old = entries.remove(key);
+        if (old != null) {
+            digest -= old.digest();
+        }
+        return old;
     }
 
     private static void cancelTimer(Entry entry, Outputs outputs) {
@@ -60,7 +76,7 @@ final class TreeStore implements StateMachine {
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
         for (Entry entry : entries.values()) {
             if (entry.timerId() == timerId) {
-                entries.remove(entry.key());
+                delete(entry.key());
                 outputs.event(Reply.EXPIRED, Command.bytes(entry.key()));
                 return;
             }
@@ -89,18 +105,14 @@ final class TreeStore implements StateMachine {
     public void restoreSnapshot(InputStream stream) throws IOException {
         DataInputStream in = new DataInputStream(stream);
         entries.clear();
+        digest = 0;
         for (int left = in.readInt(); left > 0; left--) {
-            Entry entry = Entry.read(in);
-            entries.put(entry.key(), entry);
+            add(Entry.read(in));
         }
     }
 
     @Override
     public long digest() {
-        long sum = 0;
-        for (Entry entry : entries.values()) {
-            sum += entry.digest();
-        }
-        return sum;
+        return digest;
     }
 }

@@ -1,0 +1,94 @@
+package io.dsfm.ratis.node.instance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.StateDigests;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class DigestScheduleTest {
+
+    private static final long MILLI = 1_000_000;
+
+    private long nowNanos = Long.MAX_VALUE - 10_000 * MILLI; // the clock wraps around
+    private final List<Integer> warned = new ArrayList<>();
+
+    private DigestSchedule schedule(int instances) {
+        return new DigestSchedule(instances, () -> nowNanos, (ordinal, cost) -> warned.add(ordinal));
+    }
+
+    private void digest(StateDigests instance, long costNanos) {
+        instance.measure(() -> nowNanos += costNanos);
+    }
+
+    /** Reaches a multiple of the interval every 100 ms, and returns the sequences at which a digest was taken. */
+    private List<Long> run(StateDigests instance, int times, long costNanos) {
+        List<Long> taken = new ArrayList<>();
+        for (long sequence = 1_000; sequence <= 1_000L * times; sequence += 1_000) {
+            nowNanos += 100 * MILLI;
+            if (instance.isDue(sequence)) {
+                taken.add(sequence);
+                digest(instance, costNanos);
+            }
+        }
+        return taken;
+    }
+
+    @Test
+    void takesEveryCheapDigest() {
+        assertThat(run(schedule(1).of(0), 1_000, MILLI / 10)).hasSize(1_000);
+        assertThat(warned).isEmpty();
+    }
+
+    @Test
+    void slowDigestsTakeAHundredthOfTheTime() {
+        DigestSchedule schedule = schedule(2);
+        long startNanos = nowNanos;
+
+        List<Long> taken = run(schedule.of(1), 10_000, 130 * MILLI);
+
+        assertThat(taken.size() * 130.0 * MILLI / (nowNanos - startNanos)).isBetween(0.009, 0.0101);
+        assertThat(schedule.skipped()).isEqualTo(10_000 - taken.size());
+        assertThat(warned).containsOnly(1);
+    }
+
+    @Test
+    void aLaggingInstanceTakesTheSameDigests() {
+        DigestSchedule schedule = schedule(2);
+        List<Long> first = run(schedule.of(0), 1_000, 20 * MILLI);
+
+        assertThat(run(schedule.of(1), 1_000, 0)).isEqualTo(first);
+    }
+
+    @Test
+    void theDigestOfARestoreAlreadyCounts() {
+        DigestSchedule schedule = schedule(2);
+        digest(schedule.of(1), 1_000 * MILLI);
+
+        assertThat(run(schedule.of(0), 900, 0)).isEmpty();
+    }
+
+    @Test
+    void aSingleInstanceTakesNoneWhileTheyAreSlow() {
+        StateDigests instance = schedule(1).of(0);
+        assertThat(run(instance, 10_000, 130 * MILLI)).hasSize(1);
+        assertThat(warned).containsExactly(0);
+
+        digest(instance, 0);
+
+        assertThat(instance.isDue(20_000_000)).isTrue();
+    }
+
+    @Test
+    void onePreemptedDigestIsNotSlow() {
+        DigestSchedule schedule = schedule(1);
+        digest(schedule.of(0), 8 * MILLI);
+        assertThat(schedule.of(0).isDue(1_000)).isTrue();
+        assertThat(schedule.isSlow(0)).isFalse();
+
+        digest(schedule.of(0), 8 * MILLI);
+
+        assertThat(schedule.isSlow(0)).isTrue();
+    }
+}

@@ -1,0 +1,45 @@
+package io.dsfm.statemachine.testkit;
+
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ServiceLoader;
+
+/** Loads an earlier build in isolation, since its classes have the same names as those under test. */
+final class PreviousJar extends URLClassLoader {
+
+    private static final String API = StateMachineProvider.class.getPackageName();
+
+    private final Path jar;
+
+    PreviousJar(Path jar) throws IOException {
+        super(new URL[] {jar.toUri().toURL()}, getPlatformClassLoader());
+        this.jar = jar;
+    }
+
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        boolean isApi = name.startsWith(API + ".") && name.lastIndexOf('.') == API.length();
+        return isApi ? Class.forName(name, false, StateMachineProvider.class.getClassLoader()) : super.findClass(name);
+    }
+
+    /** Returns the jar's variants of an application, ordered by name. */
+    List<StateMachineProvider> providers(String application) {
+        List<StateMachineProvider> found = ServiceLoader.load(StateMachineProvider.class, this).stream()
+                .map(ServiceLoader.Provider::get)
+                .filter(provider -> provider.application().equals(application))
+                .sorted(Comparator.comparing(StateMachineProvider::variant))
+                .toList();
+        if (found.isEmpty()) {
+            throw new IllegalArgumentException(
+                    (Files.exists(jar) ? "no provider in the jar" : "no such file") + ": jar=" + jar
+                            + ", accepted: a jar that lists a variant of '" + application + "' in META-INF/services");
+        }
+        return found;
+    }
+}
