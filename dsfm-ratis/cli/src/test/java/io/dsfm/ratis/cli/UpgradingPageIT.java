@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The ten commands of docs/guides/upgrading.md bring a group from one release to the next, while a client goes on adding and misses
+ * The commands of docs/guides/upgrading.md bring a group from one release to the next, while a client goes on adding and misses
  * nothing.
  */
 final class UpgradingPageIT {
@@ -87,7 +87,7 @@ final class UpgradingPageIT {
         }
         List<Source> listings = Tutorial.read(DOCUMENT).sources();
 
-        assertThat(listings).hasSize(4);
+        assertThat(listings).hasSize(6);
         for (Source listing : listings) {
             if (!listing.path().equals("restart")) {
                 assertThat(files.get(listing.path())).as(listing.path()).contains(listing.text());
@@ -112,7 +112,7 @@ final class UpgradingPageIT {
 
     @Test
     @Timeout(540)
-    void tenCommandsLeadToTheNextReleaseWithoutAStop() throws Exception {
+    void oneRollingRestartLeadsToTheNextVersionWithoutAStop() throws Exception {
         Tutorial page = Tutorial.read(DOCUMENT);
         Source restart = page.sources().stream()
                 .filter(source -> source.path().equals("restart"))
@@ -122,7 +122,7 @@ final class UpgradingPageIT {
                 directory.resolve("restart"), restart.text().replace("./dsfm node ", "./dsfm node --no-warm-up "));
         assertThat(script.toFile().setExecutable(true)).isTrue();
         List<Command> commands = new ArrayList<>(preparation(nextRelease(), script));
-        assertThat(page.commands()).hasSize(10);
+        assertThat(page.commands()).hasSize(7);
         for (Command command : page.commands()) {
             if (command.line().startsWith("./dsfm differences")) { // a reader would look again after a while too
                 commands.add(new Command("until " + command.line() + " | grep -q fees; do sleep 1; done", List.of()));

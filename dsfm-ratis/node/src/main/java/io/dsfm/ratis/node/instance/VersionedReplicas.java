@@ -147,7 +147,8 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         if (next == null) {
             throw new VersionException(to);
         }
-        Builds.requireContinues(next.provider(), from, to);
+        boolean isDowngrade = !Builds.continues(next.provider(), from, to) && Builds.executes(of(from).provider(), to);
+        Builds.requireContinues((isDowngrade ? of(from) : next).provider(), from, to);
         return next;
     }
 

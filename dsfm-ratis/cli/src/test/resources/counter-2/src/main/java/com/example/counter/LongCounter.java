@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 /** The counter, implemented with a {@code long}. In version 2, every change costs a fee of 1. */
 final class LongCounter implements StateMachine {
 
+    private int version = 2;
     private long value;
     private long fees;
 
@@ -33,8 +34,10 @@ final class LongCounter implements StateMachine {
         outputs.reply(CounterBytes.result(CounterBytes.OK, value));
         if (added != 0) {
             outputs.event(CounterBytes.CHANGED, CounterBytes.number(value));
-            fees++;
-            outputs.event(CounterBytes.FEE, CounterBytes.number(fees));
+            if (context.activeVersion() >= 2) {
+                fees++;
+                outputs.event(CounterBytes.FEE, CounterBytes.number(fees));
+            }
         }
     }
 
@@ -47,24 +50,28 @@ final class LongCounter implements StateMachine {
     public void writeSnapshot(OutputStream out) throws IOException {
         DataOutputStream data = new DataOutputStream(out);
         data.writeLong(value);
-        data.writeLong(fees);
+        if (version >= 2) {
+            data.writeLong(fees);
+        }
     }
 
     @Override
     public void restoreSnapshot(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
         value = data.readLong();
-        fees = data.readLong();
+        fees = version >= 2 ? data.readLong() : 0;
     }
 
     @Override
-    public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
-        value = new DataInputStream(in).readLong();
-        fees = 0; // new in version 2
+    public void onActiveVersion(int version) {
+        this.version = version;
+        if (version < 2) {
+            fees = 0; // version 1 has no fees
+        }
     }
 
     @Override
     public long digest() {
-        return Digest64.append(Digest64.mix(value), fees);
+        return version >= 2 ? Digest64.append(Digest64.mix(value), fees) : Digest64.mix(value);
     }
 }

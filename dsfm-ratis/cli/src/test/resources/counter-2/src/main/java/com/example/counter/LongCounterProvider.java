@@ -28,8 +28,13 @@ public final class LongCounterProvider implements StateMachineProvider {
     }
 
     @Override
-    public boolean readsSnapshotsOf(int otherVersion) {
-        return otherVersion == 1;
+    public int minSpecificationVersion() {
+        return 1;
+    }
+
+    @Override
+    public boolean canDowngradeTo(int earlierVersion) {
+        return true;
     }
 
     @Override
