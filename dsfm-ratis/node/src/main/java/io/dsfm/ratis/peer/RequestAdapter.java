@@ -10,9 +10,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -65,7 +68,9 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private final AtomicInteger unwritten = new AtomicInteger();
     /** Unprocessed snapshot chunks. The last chunk holds Ratis's lock while all instances load the snapshot. */
     private final AtomicInteger chunks = new AtomicInteger();
-    /** The server's only division, cached on the first append. */
+    /** Keeps appends from changing the members while {@link SnapshotMembers} decides about a chunk's. */
+    private final Lock logLock = new ReentrantLock();
+    /** The server's only division, cached on first use. */
     private volatile RaftServer.@Nullable Division division;
 
     RequestAdapter(RaftServer server, PeerWiring wiring, ScheduledExecutorService timer, Consumer<String> linkUps) {
@@ -76,7 +81,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         this.time = wiring.time();
         this.linkUps = linkUps;
         this.durableReplies = new DurableReplies(timer);
-        this.snapshotReceiver = new SnapshotReceiver(server::installSnapshot, wiring.snapshots());
+        this.snapshotReceiver = new SnapshotReceiver(this::installChunk, wiring.snapshots());
     }
 
     @Override
@@ -123,8 +128,12 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
      * check blocks the network thread until its election ends. Avoiding that would mean offloading every append.
      */
     private CompletableFuture<byte[]> appendInOrder(String from, AppendEntriesRequestProto request) throws IOException {
-        if (offloaded.get() == 0 && !mayBlock(request)) {
-            return append(from, request);
+        if (offloaded.get() == 0 && !mayBlock(request) && logLock.tryLock()) {
+            try {
+                return append(from, request);
+            } finally {
+                logLock.unlock();
+            }
         }
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         if (offloaded.incrementAndGet() > OFFLOADED_MAX) {
@@ -143,18 +152,17 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     }
 
     private boolean mayBlock(AppendEntriesRequestProto request) throws IOException {
-        RaftPeerRole role = division(request).getInfo().getCurrentRole();
+        RaftPeerRole role = division(request.getServerRequest()).getInfo().getCurrentRole();
         return role == RaftPeerRole.CANDIDATE
                 || role == RaftPeerRole.LEADER
                 || chunks.get() > 0
                 || unwritten.get() + request.getEntriesCount() > UNWRITTEN_MAX;
     }
 
-    private RaftServer.Division division(AppendEntriesRequestProto request) throws IOException {
+    private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
         RaftServer.Division known = division;
         if (known == null) {
-            known = server.getDivision(
-                    ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId()));
+            known = server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
             division = known;
         }
         return known;
@@ -168,6 +176,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
 
     private void appendOffloaded(String from, AppendEntriesRequestProto request, CompletableFuture<byte[]> answer) {
         CompletableFuture<byte[]> reply;
+        logLock.lock();
         try {
             reply = append(from, request);
         } catch (IOException | RuntimeException e) {
@@ -176,6 +185,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             reply = CompletableFuture.failedFuture(e);
             listener.onFailed("cannot serve requests from other nodes: " + e, e);
         } finally {
+            logLock.unlock();
             offloaded.decrementAndGet();
         }
         reply.whenComplete((bytes, failure) -> {
@@ -203,7 +213,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             if (request.getEntriesCount() > 0) {
                 listener.onEntriesOffered(from, request.getLeaderTerm(), request.getEntriesList());
             }
-            RaftLog log = division(request).getRaftLog();
+            RaftLog log = division(request.getServerRequest()).getRaftLog();
             boolean isTruncating = isTruncating(log, request.getEntriesList());
             CompletableFuture<AppendEntriesReplyProto> answer = isTruncating
                     ? durableReplies.whileTruncating(() -> server.appendEntriesAsync(CommitBound.apply(request)))
@@ -260,6 +270,15 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 durableReplies.onReplaced();
             }
             gate.end();
+        }
+    }
+
+    private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk) throws IOException {
+        logLock.lock();
+        try {
+            return server.installSnapshot(SnapshotMembers.screen(chunk, division(chunk.getServerRequest())));
+        } finally {
+            logLock.unlock();
         }
     }
 

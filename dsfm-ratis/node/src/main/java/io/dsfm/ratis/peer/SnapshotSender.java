@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -41,6 +42,9 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
     private final String to;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private int failures;
+    /** The configuration that belongs to the snapshot being sent. */
+    private LogEntryProto members = LogEntryProto.getDefaultInstance();
+
     private volatile long notBeforeNanos = System.nanoTime();
 
     SnapshotSender(LogAppender appender, PeerServerRpc rpc) {
@@ -66,6 +70,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
         warning.log(LOG, Level.INFO, "needed", "a node needs a snapshot: " + describe(snapshot));
         rpc.snapshots().onSending(to, index);
         try {
+            members = SnapshotMembers.at(index, appender.getServer());
             InstallSnapshotReplyProto last = new SnapshotTransfer(
                             appender.newInstallSnapshotRequests(
                                             UUID.randomUUID().toString(), snapshot)
@@ -129,7 +134,8 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
     @Override
     public CompletableFuture<InstallSnapshotReplyProto> send(InstallSnapshotRequestProto chunk) {
         follower().updateLastRpcSendTime(false);
-        return rpc.installSnapshotAsync(chunk);
+        return rpc.installSnapshotAsync(
+                chunk.toBuilder().setLastRaftConfigurationLogEntryProto(members).build());
     }
 
     @Override

@@ -36,6 +36,7 @@ final class Partition {
     private final Set<String> earlier = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean losesAnswer = new AtomicBoolean();
     private final List<InstallSnapshotResult> installed = new CopyOnWriteArrayList<>();
+    private volatile byte[] lastChunk = {};
 
     /** What a test does around an append of entries, on the network's thread. */
     interface Around {
@@ -142,6 +143,20 @@ final class Partition {
         return installed;
     }
 
+    InstallSnapshotRequestProto lastChunk() throws InvalidProtocolBufferException {
+        return InstallSnapshotRequestProto.parseFrom(lastChunk);
+    }
+
+    /** Delivers the last snapshot chunk again, as the start of another transfer. */
+    InstallSnapshotResult resendLastChunk(String transferId) throws InvalidProtocolBufferException {
+        InstallSnapshotRequestProto.Builder chunk = lastChunk().toBuilder();
+        chunk.getSnapshotChunkBuilder().setRequestId(transferId).setRequestIndex(0);
+        String to = chunk.getServerRequest().getReplyId().toStringUtf8();
+        return result(networks.get(chunk.getServerRequest().getRequestorId().toStringUtf8())
+                .ask(to, PeerMessage.INSTALL_SNAPSHOT, chunk.build().toByteArray())
+                .join());
+    }
+
     private static InstallSnapshotResult result(byte[] reply) {
         try {
             return InstallSnapshotReplyProto.parseFrom(reply).getResult();
@@ -212,6 +227,9 @@ final class Partition {
                 throwPlanted(self, message);
                 if (message == PeerMessage.REQUEST_VOTE && earlier.contains(self)) {
                     return CompletableFuture.failedFuture(new PeerException("not to lead: node=" + self));
+                }
+                if (message == PeerMessage.INSTALL_SNAPSHOT) {
+                    lastChunk = body;
                 }
                 return separates(self, node)
                         ? CompletableFuture.failedFuture(new PeerException("cut off: node=" + node))

@@ -39,6 +39,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.jspecify.annotations.Nullable;
 
@@ -358,6 +359,14 @@ final class TestGroup implements AutoCloseable {
     /** What was answered to the last pieces of snapshots, but for answers that were lost. */
     List<InstallSnapshotResult> installed() {
         return partition.installed();
+    }
+
+    InstallSnapshotRequestProto lastChunk() throws IOException {
+        return partition.lastChunk();
+    }
+
+    InstallSnapshotResult resendLastChunk(String transferId) throws IOException {
+        return partition.resendLastChunk(transferId);
     }
 
     boolean hasLostAnswerToSnapshot() {

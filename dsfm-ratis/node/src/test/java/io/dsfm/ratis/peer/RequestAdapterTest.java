@@ -229,7 +229,7 @@ final class RequestAdapterTest {
         electionEnded.countDown();
 
         installed.get(30, TimeUnit.SECONDS);
-        while (appended.isEmpty()) {
+        while (appending.isEmpty()) {
             Thread.onSpinWait();
         }
         assertThat(appending.get(0)).isNotSameAs(Thread.currentThread());
