@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
         name = "replace",
         description = {
             "Replaces a member with a new node.",
-            "Start the new node with 'dsfm node --join' first. The command adds it, promotes it and removes the old node. If the old node is unreachable, it is removed before the promotion.",
+            "Start the new node with 'dsfm node --join' first. The command adds it, promotes it and removes the old node. If the old node is unreachable, it is removed before the promotion, or first of all if the new node has its address.",
             "If the command is interrupted, run it again to resume."
         })
 final class MemberReplaceCommand extends GroupCommand {

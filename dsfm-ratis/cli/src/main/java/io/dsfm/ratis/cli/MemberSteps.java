@@ -211,21 +211,27 @@ final class MemberSteps {
      */
     boolean replace(String old, String node, MemberAddresses addresses) throws Exception {
         if (old.equals(node)) {
-            throw new CommandException(ExitCode.USAGE, "a node cannot replace itself: node=" + node);
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "a node cannot replace itself: node=" + node
+                            + "; to keep the id, start the node with an empty data directory, and run 'dsfm member set' if its address has changed");
         }
         List<MemberStatus> members = members();
         MemberStatus either = find(members, old)
                 .or(() -> find(members, node))
                 .orElseThrow(() -> new CommandException(
                         ExitCode.FAILED,
-                        "no such member, so nothing was changed: node=" + old + ", accepted: " + names(members)));
+                        "no such member, so nothing was changed: node=" + old + ", accepted: " + names(members)
+                                + "; if it is already removed, use 'dsfm member add' and 'dsfm member promote'"));
         boolean isObserver = either.getObserver();
         boolean votes = either.getNode().equals(old) ? either.getVotes() : !isObserver;
         Optional<MemberStatus> existing = find(members, node);
         if (existing.isPresent()) {
             requireSame(existing.get(), addresses, isObserver);
+        } else if (holdsAddress(either, addresses)) {
+            vacate(old, node, addresses, isObserver);
         }
-        for (boolean isChanged = false; ; isChanged = true) {
+        for (boolean isChanged = existing.isEmpty(); ; isChanged = true) {
             List<MemberStatus> now = members();
             switch (ReplacementStep.next(find(now, old), find(now, node), votes)) {
                 case ADD -> add(node, addresses, isObserver);
@@ -239,6 +245,28 @@ final class MemberSteps {
                     return isChanged;
                 }
             }
+        }
+    }
+
+    /** Whether the new node has taken over an address of an old node that is gone. */
+    private static boolean holdsAddress(MemberStatus old, MemberAddresses addresses) {
+        // A shared client address needs no further evidence, because the new node must answer there.
+        return isAt(addresses.client(), old.getClientAddress())
+                || old.getAway() && isAt(addresses.raft(), old.getRaftAddress());
+    }
+
+    /** Removes the old node before adding the new one, since two members cannot share an address. */
+    private void vacate(String old, String node, MemberAddresses addresses, boolean isObserver) throws Exception {
+        requireReachable(node, addresses.client());
+        remove(old);
+        try {
+            add(node, addresses, isObserver);
+        } catch (CommandException e) {
+            throw new CommandException(
+                    e.exitCode(),
+                    old + " was removed, but " + node + " was not added: " + e.getMessage()
+                            + "; finish with 'dsfm member add'" + (isObserver ? "" : " and 'dsfm member promote'"),
+                    e);
         }
     }
 

@@ -87,6 +87,28 @@ final class MemberCommandIT {
     }
 
     @Test
+    void aNewNodeTakesOverTheAddressOfADeadOne() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            start(node, 3);
+        }
+        assertThat(run("submit", "--hex", "01")).startsWith("1\t");
+        awaitParticipation("n2");
+        awaitParticipation("n3");
+        String[] replace = member("replace", 1, 1);
+        replace[3] = "n4";
+        assertThat(CommandRun.of(withNodes(replace)).err()).contains("nothing was changed: the address belongs to n1");
+        nodes.get("n1").destroyForcibly().waitFor();
+        Path config = folder.resolve("n4.yaml");
+        Files.writeString(config, Files.readString(folder.resolve("n1.yaml")).replaceAll("\\bn1\\b", "n4"));
+        launch("n4", config, "--join");
+
+        assertThat(run(replace)).isEqualTo("n4 has replaced n1");
+
+        assertThat(run("member", "list").lines().skip(1).map(line -> line.replaceAll(" .*yes.*", " votes")))
+                .containsExactly("n2 votes", "n3 votes", "n4 votes");
+    }
+
+    @Test
     void anObserverIsAddedAskedAndMovedAndAWrongAddressIsRefused() throws Exception {
         start(1, 1);
         start(2, 2, "--join");
@@ -184,6 +206,10 @@ final class MemberCommandIT {
                 variants: [plain]
                 members: [%s]
                 """.formatted(id, folder.resolve(id), all));
+        launch(id, config, options);
+    }
+
+    private void launch(String id, Path config, String... options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 System.getProperty("java.home") + "/bin/java",
                 "-XX:+UseSerialGC",

@@ -127,7 +127,8 @@ public final class MemberChanges {
                     .anyMatch(address -> address.equals(node.raftAddress()) || address.equals(node.clientAddress()));
             if (isTaken && !member.node().equals(node.node())) {
                 return member.node() + " already has this address: raft-address=" + node.raftAddress()
-                        + ", client-address=" + node.clientAddress();
+                        + ", client-address=" + node.clientAddress() + "; if " + member.node()
+                        + " is gone, remove it first";
             }
         }
         return null;
