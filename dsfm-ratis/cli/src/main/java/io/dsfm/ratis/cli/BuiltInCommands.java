@@ -25,6 +25,7 @@ final class BuiltInCommands {
         BY_NAME.put("backup", BackupCommand.class);
         BY_NAME.put("restore", RestoreCommand.class);
         BY_NAME.put("recover", RecoverCommand.class);
+        BY_NAME.put("force-recovery", ForceRecoveryCommand.class);
         BY_NAME.put("verify", VerifyCommand.class);
         BY_NAME.put("prepare", PrepareCommand.class);
         BY_NAME.put(WarmUpCommand.NAME, WarmUpCommand.class);

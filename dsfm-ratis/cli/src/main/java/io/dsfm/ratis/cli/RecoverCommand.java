@@ -157,8 +157,8 @@ final class RecoverCommand extends DsfmCommand {
         return all;
     }
 
-    /** Locks a directory, so that no node starts on it until the backup is written. */
-    private static StoppedDirectory hold(Path directory) throws CommandException {
+    /** Locks a directory, so that no node starts on it meanwhile. */
+    static StoppedDirectory hold(Path directory) throws CommandException {
         if (!Files.exists(directory.resolve(DataIdentity.FILE))) {
             throw new CommandException(
                     ExitCode.USAGE, "not a node's data directory or a complete copy of one: found " + directory);
