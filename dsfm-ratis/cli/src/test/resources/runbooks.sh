@@ -1,0 +1,92 @@
+# The steps that the runbooks give in prose, for RunbooksIT. Expects `ports` and the script ../certificates.
+set -o pipefail
+declare -A pid
+trap 'kill -9 "${pid[@]}" 2>/dev/null' EXIT
+NEW_ONLY='{variant: long, jar: ../counter-2}'
+variants='long, {variant: long, jar: ../counter-2, name: next, role: shadow, process: none}'
+moved=0
+entry=n2
+
+certify() { # GROUP NODE...: runs the script of security.md in the directory tls/GROUP
+    local group=$1 script
+    script=$(sed "s/n1 n2 n3/${*:2}/; s/dsfm:counter/dsfm:$group/" ../certificates)
+    mkdir -p "tls/$group" && (cd "tls/$group" && bash -ec "$script" 2>/dev/null)
+}
+
+configuration() { # GROUP NUMBER DIRECTORY MEMBER...
+    local member at
+    printf '%s\n' "group: $1" "node: n$2" "data-directory: $3" 'application: counter' "variants: [$variants]" \
+        'release: covered' "tls: {certificate: tls/$1/n$2.pem, key: tls/$1/n$2.key, trust: tls/$1/ca.pem}" 'members:'
+    for member in "${@:4}"; do
+        at=$((2 * (member == moved ? 4 : member - 1)))
+        echo "  - {node: n$member, raft-address: '127.0.0.1:${ports[at]}', client-address: '127.0.0.1:${ports[at + 1]}'}"
+    done
+}
+
+configure_one() { # GROUP NUMBER MEMBER...
+    configuration "$1" "$2" "data/n$2" "${@:3}" >"n$2.yaml"
+}
+
+configure() { # GROUP MEMBER...
+    local member
+    for member in "${@:2}"; do configure_one "$1" "$member" "${@:2}"; done
+}
+
+prepare_restored() { # GROUP MEMBER...
+    local member
+    for member in "${@:2}"; do configuration "$1" "$member" "data/$1$member" "${@:2}" >"restored$member.yaml"; done
+}
+
+spawn() { # NAME COMMAND...
+    : >"$1.log"
+    "${@:2}" >>"$1.log" 2>&1 &
+    pid[$1]=$!
+}
+
+serves() { # NAME
+    until grep -q 'serves clients at' "$1.log"; do
+        kill -0 "${pid[$1]}" || return 1
+        sleep 0.1
+    done
+}
+
+launch() { spawn "$@" && serves "$1"; }
+
+start_joining() { launch "$1" ./dsfm node --no-warm-up --join --config "$1.yaml"; }
+
+start() {
+    local name
+    for name; do spawn "$name" ./dsfm node --no-warm-up --config "$name.yaml"; done
+    for name; do serves "$name" || return 1; done
+}
+
+ready() {
+    local name end=$((SECONDS + 60))
+    for name; do
+        until ./dsfm status --self --config "$name.yaml"; do ((SECONDS < end)) || return 1; done
+    done
+}
+
+end() { # SIGNAL NAME...
+    local name
+    for name in "${@:2}"; do kill "-$1" "${pid[$name]}"; done
+    for name in "${@:2}"; do
+        wait "${pid[$name]}" 2>/dev/null
+        unset "pid[$name]"
+    done
+}
+
+stop() { end TERM "$@"; }
+
+crash() { end KILL "$@"; }
+
+# A reboot also invalidates the record of what a node has acknowledged.
+power_cut() {
+    local name
+    crash "$@"
+    for name; do rm "data/$name/word-given" || return 1; done
+}
+
+add() { ./dsfm submit --config "$entry.yaml" --deadline 1m add "$1"; }
+
+expect() { ./dsfm query --config "$entry.yaml" --deadline 1m value | grep -w "$1"; }
