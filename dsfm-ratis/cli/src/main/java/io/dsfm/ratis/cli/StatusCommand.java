@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "status",
         description = {
             "Shows the state of a group's nodes and their instances.",
-            "Each row is that node's own view. Unreachable nodes are listed with the reason. Succeeds if at least one node answers.",
+            "Each row is that node's own view. Unreachable nodes are listed with the reason. Succeeds if at least one node answers, unless the nodes have different group ids.",
             "Instance columns: WINS counts the outputs that the instance produced first on its node, and DUPLICATES those that it produced later, both since the node started. LEAD-P50 and LEAD-P99 show how far its wins were ahead of the runner-up. BEHIND is its lag, in inputs, behind the node's most advanced instance."
         })
 final class StatusCommand extends GroupCommand {
@@ -33,7 +33,7 @@ final class StatusCommand extends GroupCommand {
     @Option(
             names = "--self",
             description =
-                    "A health check of the node in --config. Exits with 4 if the node does not answer, and with 1 if it has no trusted instance.")
+                    "A health check of the node in --config. Exits with 4 if the node does not answer, and with 1 if it is not ready, as defined for /readyz.")
     private boolean self;
 
     @Option(
@@ -79,6 +79,7 @@ final class StatusCommand extends GroupCommand {
         if (answers.stream().allMatch(answer -> answer.value() == null)) {
             throw NodeRequests.noneReachable(answers);
         }
+        GroupIds.requireOne(answers);
         if (self) {
             for (NodeAnswer<Status> answer : answers) {
                 requireHealth(answer.value());
@@ -86,8 +87,13 @@ final class StatusCommand extends GroupCommand {
         }
     }
 
-    /** Fails if the node answers but cannot serve, because none of its instances is trusted. */
+    /** Fails if the node is not ready. An older node does not tell, and passes if it has a trusted instance. */
     static void requireHealth(@Nullable Status status) throws CommandException {
+        if (status != null && status.hasReady() && !status.getReady()) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "this node is not ready: node=" + status.getNode() + ", " + status.getReadyReason());
+        }
         if (status == null || status.getInstancesList().stream().anyMatch(StatusCommand::isHealthy)) {
             return;
         }

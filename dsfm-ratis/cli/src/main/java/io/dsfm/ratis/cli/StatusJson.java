@@ -62,6 +62,11 @@ final class StatusJson {
                 .put("groupIdentity", status.getGroupIdentity())
                 .put("denials", status.getDenials())
                 .put("lastDenial", status.getLastDenial());
+        if (status.hasReady()) {
+            node.put("ready", status.getReady())
+                    .put("readyReason", status.getReadyReason())
+                    .put("stopAnnounced", status.getStopAnnounced());
+        }
         ArrayNode warnings = node.putArray("warnings");
         status.getWarningsList().forEach(warnings::add);
         node.put("votersChanging", status.getVotersChanging());

@@ -75,7 +75,7 @@ final class StatusTable {
         return lines;
     }
 
-    /** The group id, or all ids if they differ. The nodes also report a mismatch as a warning. */
+    /** The group id, or all ids if they differ. */
     private static String identities(List<NodeAnswer<Status>> answers) {
         String identities = answers.stream()
                 .map(NodeAnswer::value)
@@ -178,6 +178,9 @@ final class StatusTable {
             if (status == null) {
                 lines.add(ansi.string("@|red " + answer.address() + " cannot be reached: |@") + answer.reason());
                 continue;
+            }
+            if (status.hasReady() && !status.getReady()) {
+                lines.add(ansi.string("@|red " + answer.address() + " is not ready: |@") + status.getReadyReason());
             }
             status.getInstancesList().stream()
                     .filter(InstanceStatus::hasCandidate)

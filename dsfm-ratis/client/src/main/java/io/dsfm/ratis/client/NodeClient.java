@@ -6,6 +6,7 @@ import io.dsfm.ratis.proto.Activate;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.proto.BootstrapRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.proto.Differences;
@@ -18,6 +19,7 @@ import io.dsfm.ratis.proto.SnapshotRequest;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StatusRequest;
+import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.TransferRequest;
 import io.dsfm.ratis.proto.TryVersion;
 import io.dsfm.ratis.proto.VersionTried;
@@ -230,6 +232,28 @@ public final class NodeClient implements AutoCloseable {
                 .thenApply(changed -> null);
     }
 
+    /**
+     * Permits this node to bootstrap the group during the next few seconds, if all voters are empty. Requires a node whose
+     * status has the {@code ready} field.
+     */
+    public CompletableFuture<Void> permitBootstrap() {
+        return ask(id -> ClientFrame.newBuilder()
+                        .setBootstrap(BootstrapRequest.newBuilder().setCorrelationId(id)))
+                .thenApply(noted -> null);
+    }
+
+    /**
+     * Announces that this node is about to be stopped, or cancels the announcement. Requires a node whose status has the
+     * {@code ready} field.
+     *
+     * @param notice its correlation id is set by this method
+     */
+    public CompletableFuture<Void> announceStop(StopNotice notice) {
+        return ask(id -> ClientFrame.newBuilder()
+                        .setStopNotice(notice.toBuilder().setCorrelationId(id)))
+                .thenApply(noted -> null);
+    }
+
     /** Closes the connection. Unanswered requests fail with {@link IndeterminateException}. */
     @Override
     public void close() {
@@ -320,6 +344,7 @@ public final class NodeClient implements AutoCloseable {
                 case TRANSFERRED -> complete(frame.getTransferred().getCorrelationId(), frame);
                 case MEMBER_CHANGED -> complete(frame.getMemberChanged().getCorrelationId(), frame);
                 case COMMAND_PROGRESS -> onReport(frame.getCommandProgress());
+                case NOTED -> complete(frame.getNoted().getCorrelationId(), frame);
                 case REFUSAL -> onRefusal(frame.getRefusal());
                 default -> {
                     // not a response to a request

@@ -46,7 +46,8 @@ final class AccessGuard {
             case OPEN_SESSION, SUBMIT, KEEP_ALIVE -> Right.SUBMIT;
             case QUERY -> Right.QUERY;
             case SUBSCRIBE -> Right.FOLLOW;
-            case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE -> Right.ADMINISTER;
+            case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE, BOOTSTRAP, STOP_NOTICE ->
+                Right.ADMINISTER;
             // Every client may find the leader and read the status. Credit and unsubscribe apply to a subscription that
             // was already authorized.
             case HELLO, PING, STATUS, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;
@@ -106,6 +107,8 @@ final class AccessGuard {
             case DIFFERENCES -> frame.getDifferences().getCorrelationId();
             case TRY_VERSION -> frame.getTryVersion().getCorrelationId();
             case ACTIVATE -> frame.getActivate().getCorrelationId();
+            case BOOTSTRAP -> frame.getBootstrap().getCorrelationId();
+            case STOP_NOTICE -> frame.getStopNotice().getCorrelationId();
             case PING -> frame.getPing().getCorrelationId();
             case HELLO, SUBMIT, KEEP_ALIVE, SUBSCRIBE, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;
         };

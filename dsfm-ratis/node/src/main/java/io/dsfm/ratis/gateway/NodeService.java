@@ -13,6 +13,7 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.VersionTried;
@@ -157,4 +158,10 @@ public interface NodeService {
 
     /** Transfers leadership. Completes when the target node is the leader. */
     CompletableFuture<Void> transfer(String node);
+
+    /** Lets this node bootstrap the group for a short time, if all voters are empty. */
+    default void permitBootstrap() {}
+
+    /** Records or cancels the announcement that this node is about to be stopped. */
+    default void onStopNotice(StopNotice notice) {}
 }

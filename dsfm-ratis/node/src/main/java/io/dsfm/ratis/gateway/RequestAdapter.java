@@ -6,6 +6,7 @@ import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.KeepAlive;
 import io.dsfm.ratis.proto.MemberChanged;
 import io.dsfm.ratis.proto.NodeFrame;
+import io.dsfm.ratis.proto.Noted;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
@@ -129,6 +130,14 @@ final class RequestAdapter {
                                         .setCorrelationId(id)
                                         .setNode(target)));
             }
+            case BOOTSTRAP -> {
+                node.permitBootstrap();
+                noted(frame.getBootstrap().getCorrelationId());
+            }
+            case STOP_NOTICE -> {
+                node.onStopNotice(frame.getStopNotice());
+                noted(frame.getStopNotice().getCorrelationId());
+            }
             case MEMBER -> {
                 long id = frame.getMember().getCorrelationId();
                 call(
@@ -142,6 +151,12 @@ final class RequestAdapter {
             }
         }
         return true;
+    }
+
+    private void noted(long correlationId) {
+        publisher.send(NodeFrame.newBuilder()
+                .setNoted(Noted.newBuilder().setCorrelationId(correlationId))
+                .build());
     }
 
     /** Submits the buffered inputs to the node. */

@@ -84,6 +84,9 @@ final class GroupJson {
         json.writeStringField("input", status.getLastDivergenceInput());
 
         json.writeArrayFieldStart("troubles");
+        if (status.hasReady() && !status.getReady()) {
+            json.writeString("not ready: " + status.getReadyReason());
+        }
         for (String warning : status.getWarningsList()) {
             json.writeString(warning);
         }

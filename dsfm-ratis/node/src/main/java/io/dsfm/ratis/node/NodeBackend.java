@@ -18,6 +18,7 @@ import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.input.PendingInput;
+import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
@@ -35,6 +36,7 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.VersionTried;
@@ -66,6 +68,8 @@ final class NodeBackend implements NodeService {
     private final BackupSender backups;
     private final Shadows shadows;
     private final LogCompatibility compatibility;
+    private final JoinCoordinator join;
+    private final StopNotices stopNotices;
     private final OwnerCache owners = new OwnerCache();
 
     NodeBackend(NodeParts parts, StatusReader statusReader, BackupSender backups, LogCompatibility compatibility) {
@@ -83,6 +87,8 @@ final class NodeBackend implements NodeService {
         this.statusReader = statusReader;
         this.backups = backups;
         this.compatibility = compatibility;
+        this.join = parts.join;
+        this.stopNotices = parts.stopNotices;
     }
 
     @Override
@@ -90,6 +96,7 @@ final class NodeBackend implements NodeService {
         return Welcome.newBuilder()
                 .setProtocolVersion(WireProtocol.VERSION)
                 .setGroup(config.group())
+                .setGroupIdentity(join.groupIdText())
                 .setNode(config.node())
                 .setApplication(config.application())
                 .setSpecificationVersion(versions.version())
@@ -367,5 +374,10 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<Void> transfer(String node) {
         return leadership.transfer(node);
+    }
+
+    @Override
+    public void onStopNotice(StopNotice notice) {
+        stopNotices.onNotice(notice, System.nanoTime());
     }
 }

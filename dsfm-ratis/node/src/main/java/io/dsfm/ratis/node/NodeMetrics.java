@@ -114,7 +114,7 @@ final class NodeMetrics {
     private void ofGroup(Members members, RatisLog log) {
         register("group.members", () -> members.list().all().count());
         register("raft.leader", () -> log.isLeaderReady() ? 1 : 0);
-        register("raft.leaderKnown", () -> log.leaderId() == null ? 0 : 1);
+
         register("raft.term", log::term);
         register("raft.lastIndex", () -> log.division().getRaftLog().getNextIndex() - 1);
         register(
@@ -163,6 +163,7 @@ final class NodeMetrics {
     }
 
     private void ofElections(PeerCoordinator peers, LeaderChangeCounter leaders) {
+        register("raft.leaderKnown", () -> peers.catchUp().leaderId() == null ? 0 : 1);
         register("election.changes", leaders::changes);
         register("election.takeovers", leaders::electionsWon);
         register("election.leaderlessMillis", peers::leaderlessMillis);

@@ -88,6 +88,7 @@ final class NodeParts {
     final LeaderChangeCounter leaderChanges = new LeaderChangeCounter();
     final InputPath inputPath;
     final Readiness readiness;
+    final StopNotices stopNotices = new StopNotices();
 
     private final StoredState stored;
     private final InstalledBuilds builds;
@@ -165,7 +166,8 @@ final class NodeParts {
                 log,
                 execution,
                 fatal);
-        leadership = new Leadership(log, members, execution, rules, peers.followers(), lifecycle);
+        leadership =
+                new Leadership(log, members, execution, rules, peers.followers(), peers.catchUp()::leaderId, lifecycle);
 
         // Input
         ExecutionView view = ExecutionView.of(execution, level);
@@ -189,7 +191,7 @@ final class NodeParts {
         NodeTls tls = surroundings.tls();
         Runnable daily = tls == null ? () -> {} : tls::warnOfExpiry;
         housekeeping = new Housekeeping(execution, store, snapshots, leadership, daily, System::nanoTime);
-        readiness = new Readiness(lifecycle, log, execution, recovery, System::nanoTime);
+        readiness = new Readiness(lifecycle, this, directory);
     }
 
     private ReleaseRules releaseRules(ReleaseLevel level, LeaderLease lease) {

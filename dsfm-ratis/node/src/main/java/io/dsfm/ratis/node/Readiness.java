@@ -1,52 +1,64 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.node.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.tls.NodeTls;
+import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's liveness and readiness checks. A leader is ready while it releases results, and a follower while it has
- * executed everything that the leader has released. Elections and short delays are tolerated. Having no trusted
- * instance, or being halted by a divergence, fails readiness immediately.
+ * The node's liveness and readiness checks. This is the only definition of ready: {@code /readyz}, the status, the
+ * metric and the live page all report it. A node is ready if it
  *
- * <p>Threading: one thread calls {@link #run} periodically; any thread may call the other methods.
+ * <ul>
+ *   <li>counts for the quorum, or is an observer: it has its data, a healthy instance and disk space;
+ *   <li>has caught up, and has heard from a leader recently or leads a quorum ({@link CatchUpProtocol});
+ *   <li>can accept connections.
+ * </ul>
+ *
+ * <p>The second condition tolerates elections and short delays. The others fail readiness immediately.
+ *
+ * <p>Threading: {@link #run} is called periodically; any thread may call the other methods, which do not block.
  */
 final class Readiness implements Runnable {
 
-    /** How long a problem may last before the node is reported as not ready. */
-    static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
     /** The node counts as hung after its threads have made no progress for this long. */
     private static final Duration HANG = Duration.ofSeconds(30);
-
-    /** How often the release thread is probed. */
+    /** How often the release thread and the disk are probed, and the lag from which a ready node mentions it. */
     private static final long PROBE_NANOS = 1_000_000_000;
+    /** With less space, the node may be unable to store a vote. */
+    private static final long FREE_BYTES_MIN = 64 << 10;
 
     private final NodeLifecycle lifecycle;
     private final RatisLog log;
     private final Execution execution;
     private final RecoveryState recovery;
-    private final LongSupplier nanoClock;
+    private final CatchUpProtocol catchUp;
+    private final @Nullable NodeTls tls;
+    private final File directory;
 
     private long releasedBefore = -1;
     /** The leader's released sequence as of the previous run. Later results may still be in flight. */
     private long dueSequence;
 
-    private long probedNanos;
+    private long probedNanos = System.nanoTime();
     private CompletableFuture<?> releaseTurn = CompletableFuture.completedFuture(null);
     /** When this thread and the release thread were last both known to be alive. */
-    private volatile long checkedNanos;
+    private volatile long checkedNanos = probedNanos;
+    /** When this node last was not a leader with results overdue. */
+    private volatile long releasingNanos = probedNanos;
 
-    private volatile long healthyNanos;
     private volatile long behind;
-    private volatile @Nullable String problem = "starting";
+    private volatile boolean isDiskFull;
 
     /**
      * The result of a check.
@@ -56,59 +68,43 @@ final class Readiness implements Runnable {
      */
     record Verdict(boolean isHealthy, String reason) {}
 
-    Readiness(
-            NodeLifecycle lifecycle,
-            RatisLog log,
-            Execution execution,
-            RecoveryState recovery,
-            LongSupplier nanoClock) {
+    /** Creates the checks, once {@code parts} has its log, execution and peers. */
+    Readiness(NodeLifecycle lifecycle, NodeParts parts, Path directory) {
         this.lifecycle = lifecycle;
-        this.log = log;
-        this.execution = execution;
-        this.recovery = recovery;
-        this.nanoClock = nanoClock;
-        this.checkedNanos = nanoClock.getAsLong();
-        this.probedNanos = checkedNanos;
-        this.healthyNanos = checkedNanos - GRACE_PERIOD.toNanos();
+        this.log = parts.log;
+        this.execution = parts.execution;
+        this.recovery = parts.recovery;
+        this.catchUp = parts.peers.catchUp();
+        this.tls = parts.surroundings.tls();
+        this.directory = directory.toFile(); // File reports 0 instead of throwing
     }
 
     @Override
-    public void run() {
+    public synchronized void run() {
+        long nowNanos = System.nanoTime();
         behind = Math.max(0, dueSequence - execution.mostAdvanced().progress().sequence());
         dueSequence = recovery.watermark().sequence();
-        String found = log.isLeader() ? leaderProblem() : followerProblem();
-        long nowNanos = nanoClock.getAsLong();
-        problem = found;
-        if (found == null) {
-            healthyNanos = nowNanos;
+        if (!log.isLeader() || isReleasing()) {
+            releasingNanos = nowNanos;
         }
         if (releaseTurn.isDone()) {
             checkedNanos = nowNanos;
             if (nowNanos - probedNanos >= PROBE_NANOS) {
                 probedNanos = nowNanos;
                 releaseTurn = execution.release().nextTurn();
+                isDiskFull = directory.getUsableSpace() < FREE_BYTES_MIN && directory.getTotalSpace() > 0;
             }
         }
     }
 
-    private @Nullable String leaderProblem() {
-        if (!log.isLeaderReady()) {
-            return "the new leader is still applying its log";
-        }
+    private boolean isReleasing() {
         long released = execution.release().released().index();
         boolean isDue = execution.release().waiting() > 0
                 || execution.mostAdvanced().progress().index()
                         < execution.feed().lastIndex();
         boolean isProgressing = released != releasedBefore || !isDue;
         releasedBefore = released;
-        return isProgressing ? null : "inputs are pending but no results are released: quorum may be lost";
-    }
-
-    private @Nullable String followerProblem() {
-        if (log.leaderId() == null) {
-            return "no leader";
-        }
-        return behind == 0 ? null : behind + " results behind the leader";
+        return isProgressing;
     }
 
     /** How many of the leader's released results this node had not executed at the last run. */
@@ -118,43 +114,77 @@ final class Readiness implements Runnable {
 
     /** Liveness: whether the node's own threads make progress, regardless of other nodes. */
     Verdict live() {
-        long silentNanos = nanoClock.getAsLong() - checkedNanos;
+        long silentNanos = System.nanoTime() - checkedNanos;
         return silentNanos < HANG.toNanos()
                 ? new Verdict(true, "alive")
-                : new Verdict(false, "the node's threads have made no progress for " + seconds(silentNanos));
+                : new Verdict(
+                        false,
+                        "the node's threads have made no progress for "
+                                + Duration.ofNanos(silentNanos).toSeconds() + " s");
     }
 
     /** Readiness: whether the node is doing its job in the group. */
     Verdict ready() {
-        if (lifecycle.isStopping()) {
-            return new Verdict(false, "shutting down");
+        String problem = stateProblem();
+        problem = problem == null ? localProblem() : problem;
+        if (problem != null) {
+            return new Verdict(false, problem);
         }
+        String leader = catchUp.leaderId();
+        if (!catchUp.isCaughtUp()) {
+            return new Verdict(false, lag(leader));
+        }
+        if (log.isLeader()
+                && System.nanoTime() - releasingNanos > catchUp.tolerance().toNanos()) {
+            return new Verdict(false, "inputs are pending but no results are released: quorum may be lost");
+        }
+        String role = log.isLeader() ? "leader" : leader == null ? "follower" : "follower of " + leader;
+        boolean isLagging = leader == null || catchUp.lagNanos() > PROBE_NANOS;
+        return new Verdict(true, isLagging ? role + "; transient: " + lag(leader) : role);
+    }
+
+    private @Nullable String stateProblem() {
+        return switch (lifecycle.state()) {
+            case STARTING -> "starting";
+            case JOINING -> "this node has no data, so its vote does not count; see its log";
+            case RESTORING -> "restoring its state from a snapshot";
+            case RECOVERING -> "recovering entries that this node may have lost, so its vote is restricted";
+            case LEARNER -> "learner: this node does not count for the quorum until it is promoted";
+            case REMOVED -> "removed from the group";
+            case FAILED -> "failed; see the node's log";
+            case STOPPING, STOPPED -> "shutting down";
+            default -> null;
+        };
+    }
+
+    private @Nullable String localProblem() {
         if (!execution.isFit()) {
-            return new Verdict(
-                    false,
-                    "no healthy instance: "
-                            + execution.instances().stream()
-                                    .map(Readiness::describe)
-                                    .collect(Collectors.joining(", ")));
+            return "no healthy instance: "
+                    + execution.instances().stream().map(Readiness::describe).collect(Collectors.joining(", "));
         }
         if (execution.release().isHalted()) {
-            return new Verdict(false, "halted: instances disagree and none has a majority");
+            return "halted: instances disagree and none has a majority";
         }
-        String found = problem;
-        long lastingNanos = nanoClock.getAsLong() - healthyNanos;
-        if (lastingNanos >= GRACE_PERIOD.toNanos()) {
-            return new Verdict(false, found == null ? live().reason() : found);
+        if (isDiskFull) {
+            return "the disk is full: directory=" + directory;
         }
-        String leader = log.leaderId();
-        String role = log.isLeader() ? "leader" : leader == null ? "follower" : "follower of " + leader;
-        return new Verdict(true, found == null ? role : role + "; transient: " + found);
+        return tls == null ? null : tls.connectionProblem();
+    }
+
+    private String lag(@Nullable String leader) {
+        if (leader == null) {
+            return "no leader";
+        }
+        if (log.isLeader()) {
+            return log.isLeaderReady()
+                    ? "the leader has no quorum, or is behind in storing or executing its log"
+                    : "the new leader is still applying its log";
+        }
+        long results = behind;
+        return results > 0 ? results + " results behind the leader" : "not caught up with the log of leader " + leader;
     }
 
     private static String describe(Instance instance) {
         return instance.provider().variant() + " is " + instance.state().name().toLowerCase(Locale.ROOT);
-    }
-
-    private static String seconds(long nanos) {
-        return Duration.ofNanos(nanos).toSeconds() + " s";
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.InstanceScore;
+import io.dsfm.ratis.node.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.StatusDigest;
@@ -56,6 +57,9 @@ final class StatusReader {
     private final List<StatusDigest> digests;
     private final Shadows shadows;
     private final MemberChanges changes;
+    private final CatchUpProtocol catchUp;
+    private final Readiness readiness;
+    private final StopNotices stopNotices;
     private final long startedNanos = System.nanoTime();
 
     StatusReader(NodeParts parts, IntSupplier connections, Supplier<ClientDenials> denials) {
@@ -72,6 +76,9 @@ final class StatusReader {
         this.digests = execution.instances().stream()
                 .map(instance -> new StatusDigest(instance, parts.digests))
                 .toList();
+        this.catchUp = parts.peers.catchUp();
+        this.readiness = parts.readiness;
+        this.stopNotices = parts.stopNotices;
         this.shadows = parts.shadows;
         this.connections = connections;
         this.denials = denials;
@@ -100,6 +107,7 @@ final class StatusReader {
         SnapshotInfo snapshot = store.getLatestSnapshot();
         Released released = execution.release().released();
         Progress reached = execution.mostAdvanced().progress();
+        Readiness.Verdict ready = readiness.ready();
         Status.Builder status = Status.newBuilder()
                 .setGroup(config.group())
                 .setNode(config.node())
@@ -108,7 +116,10 @@ final class StatusReader {
                 .setRole(info.getCurrentRole().toString())
                 .setLeaderReady(log.isLeaderReady())
                 .setTerm(info.getCurrentTerm())
-                .setLeader(members.leader(log.leaderId()))
+                .setLeader(members.leader(catchUp.leaderId()))
+                .setReady(ready.isHealthy())
+                .setReadyReason(ready.reason())
+                .setStopAnnounced(stopNotices.isAnnounced(System.nanoTime()))
                 .setLastLogIndex(log.division().getRaftLog().getNextIndex() - 1)
                 .setCommitIndex(Math.max(0, log.division().getRaftLog().getLastCommittedIndex()))
                 .setAppliedIndex(reached.index())

@@ -77,7 +77,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     private static final int SLOW_TICKS = 10;
     /** After this many ticks without a leader, the node polls its peers. */
     private static final int LEADERLESS_TICKS = 50;
-    /** A poll id below that of every real poll. */
+    /** A poll id below that of every real poll and probe. */
     private static final long NO_POLL = 0;
 
     private final NodeConfig.Member self;
@@ -108,6 +108,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     private final RecoveryProtocol recoveryPolls;
     private final JoinProtocol joinPolls;
     private final StalenessProtocol staleness;
+    private final CatchUpProtocol catchUp;
 
     private volatile @Nullable Future<?> ticking;
     private volatile int ticks;
@@ -167,6 +168,8 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         joinPolls =
                 new JoinProtocol(sender, join, recovery, members, log, other -> membership.isNew(other) && hasLease());
         staleness = new StalenessProtocol(sender, log, execution, lease);
+        catchUp = new CatchUpProtocol(
+                sender, log, execution, lease, config.timeouts().electionMax());
         if (join.isParticipating()) {
             appendGate.open();
         }
@@ -202,6 +205,10 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
 
     public MemberChanges changes() {
         return changes;
+    }
+
+    public CatchUpProtocol catchUp() {
+        return catchUp;
     }
 
     public AppendGate appendGate() {
@@ -295,7 +302,10 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         }
         switch (message.kind()) {
             case EXECUTED -> progress.onExecuted(from, message);
-            case LEADER -> recoveryPolls.onLeader(message);
+            case LEADER -> {
+                recoveryPolls.onLeader(message);
+                catchUp.onLeader(message);
+            }
             case ASK -> {
                 if (membership.hasRemoved(from) && hasLease()) {
                     sender.sendAsLeader(from, Kind.REMOVED, members.list().index());
@@ -361,7 +371,8 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         tryJoin();
         joinPolls.tick(isSlowTick);
         if (join.isParticipating()) {
-            leaderlessTicks = log.leaderId() == null ? leaderlessTicks + 1 : 0;
+            catchUp.tick(isSlowTick);
+            leaderlessTicks = catchUp.leaderId() == null ? leaderlessTicks + 1 : 0;
             if (leaderlessTicks > 0) {
                 leaderlessMillis = leaderlessTicks * TICK_MILLIS;
             }
@@ -455,6 +466,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     @Override
     public void onEntriesFrom(String leader, long term) {
         heardTick = ticks;
+        catchUp.onHeard(term);
         execution.onEntriesOf(term);
     }
 

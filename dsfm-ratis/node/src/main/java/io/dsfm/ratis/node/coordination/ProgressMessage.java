@@ -25,7 +25,9 @@ record ProgressMessage(Kind kind, long term, EntryId entry, Watermark watermark,
         EXECUTED(1),
         /** Leader to all, periodically and in reply to {@link #ASK}: the leader's last entry and watermark. */
         LEADER(2),
-        /** A recovery poll or a join poll. In a join poll, the watermark's sequence is the sender's directory id. */
+        /**
+         * A recovery poll, a catch-up probe or a join poll. In a join poll, the watermark's sequence is the sender's directory id.
+         */
         ASK(3),
         /** The reply to a recovery poll. */
         LOG(4),

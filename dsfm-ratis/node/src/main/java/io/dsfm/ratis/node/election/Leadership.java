@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -24,6 +25,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReadIndexException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this node accepts requests, explains refusals to clients, and transfers leadership.
@@ -40,6 +42,8 @@ public final class Leadership {
     private final ReleaseRules rules;
     private final FollowerTracker followers;
     private final NodeLifecycle lifecycle;
+    /** The leader, unless it has been silent for long. */
+    private final Supplier<@Nullable String> leaderId;
 
     public Leadership(
             RatisLog log,
@@ -47,7 +51,9 @@ public final class Leadership {
             Execution execution,
             ReleaseRules rules,
             FollowerTracker followers,
+            Supplier<@Nullable String> leaderId,
             NodeLifecycle lifecycle) {
+        this.leaderId = leaderId;
         this.lifecycle = lifecycle;
         this.log = log;
         this.members = members;
@@ -78,7 +84,7 @@ public final class Leadership {
 
     /** Returns the current leader, with a note if this node's state machine has stopped. */
     public Leader leader() {
-        Leader leader = members.leader(log.leaderId());
+        Leader leader = members.leader(leaderId.get());
         return execution.isFit() || execution.isRestoring()
                 ? leader
                 : leader.toBuilder()

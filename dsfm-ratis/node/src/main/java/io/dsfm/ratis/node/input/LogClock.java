@@ -24,6 +24,10 @@ public final class LogClock implements GroupTime {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogClock.class);
     private static final long WARNED_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** How long a difference must be observed before it is reported. A burst of delayed heartbeats is over sooner. */
+    private static final long LASTING_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** A heartbeat or a call that is this much overdue indicates a pause. */
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final LongSupplier epochNanos;
     private final LongSupplier nanoClock;
@@ -35,6 +39,12 @@ public final class LogClock implements GroupTime {
     private long timeNanos;
     /** The {@code nanoClock} reading that corresponds to {@code timeNanos}. */
     private long atNanos;
+    /** The time in the last heartbeat that was followed, and the {@code nanoClock} reading at its arrival. */
+    private long followedNanos = UNKNOWN;
+
+    private long followedAtNanos;
+    /** For how long the two clocks have been observed to differ, not counting pauses. */
+    private long differingNanos;
 
     /**
      * Creates the clock.
@@ -57,21 +67,22 @@ public final class LogClock implements GroupTime {
     public synchronized long now() {
         long machineNanos = epochNanos.getAsLong();
         long realNanos = nanoClock.getAsLong();
+        long passed = isSet ? realNanos - atNanos : 0;
         if (isSet) {
-            long passed = realNanos - atNanos;
             timeNanos = Math.min(Math.max(machineNanos, timeNanos + passed / 2), timeNanos + 2 * passed);
         } else {
             timeNanos = machineNanos; // the group may have been down for any length of time
             isSet = true;
         }
         timeNanos = Math.max(timeNanos, loggedNanos.getAsLong());
+        warnOfDifference(machineNanos - timeNanos, Math.min(passed, PAUSE_NANOS));
         atNanos = realNanos;
-        warnOfDifference(machineNanos - timeNanos);
         return timeNanos;
     }
 
-    private void warnOfDifference(long aheadNanos) {
-        if (Math.abs(aheadNanos) > WARNED_NANOS) {
+    private void warnOfDifference(long aheadNanos, long observedNanos) {
+        differingNanos = Math.abs(aheadNanos) > WARNED_NANOS ? differingNanos + observedNanos : 0;
+        if (differingNanos >= LASTING_NANOS) {
             boolean isAhead = aheadNanos > 0;
             String text = "this machine's clock is " + TimeUnit.NANOSECONDS.toMillis(Math.abs(aheadNanos)) + " ms "
                     + (isAhead ? "ahead of" : "behind") + " the group's time; check the clocks of all nodes."
@@ -83,6 +94,14 @@ public final class LogClock implements GroupTime {
 
     @Override
     public synchronized void follow(long leaderNanos) {
+        long realNanos = nanoClock.getAsLong();
+        // The group's time runs at half speed or faster. If it seems slower, the heartbeat was queued during a pause.
+        long slowestNanos = followedNanos + (realNanos - followedAtNanos) / 2;
+        if (followedNanos != UNKNOWN && leaderNanos >= followedNanos && leaderNanos < slowestNanos - PAUSE_NANOS) {
+            return;
+        }
+        followedNanos = leaderNanos;
+        followedAtNanos = realNanos;
         isSet = true;
         timeNanos = leaderNanos;
         atNanos = nanoClock.getAsLong();

@@ -2,6 +2,8 @@ package io.dsfm.ratis.node.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import io.dsfm.ratis.LoggedLines;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +74,40 @@ final class LogClockTest {
     void afterAStartTheMachinesClockHolds() {
         logged = START - 1_000 * HOUR;
         assertThat(clock.now()).isEqualTo(START);
+    }
+
+    @Test
+    void heartbeatsThatWereQueuedDuringAPauseDoNotSetTheTimeBack() {
+        clock.follow(START);
+        pass(60 * SECOND);
+
+        clock.follow(START + SECOND);
+
+        assertThat(clock.now()).isEqualTo(machine);
+    }
+
+    @Test
+    void warnsOfALastingDifferenceButNotOfDelayedHeartbeats() {
+        try (LoggedLines logged = new LoggedLines(LogClock.class, Level.WARN)) {
+            clock.follow(START - 30 * SECOND); // queued while this node started
+            clock.now();
+            pass(10 * SECOND);
+            clock.now();
+            heartbeats(0);
+            assertThat(logged.lines()).isEmpty();
+
+            heartbeats(-3 * SECOND);
+            assertThat(logged.lines()).singleElement().asString().contains("ahead of the group's time");
+        }
+    }
+
+    /** Follows a leader whose clock has this offset for 10 seconds. */
+    private void heartbeats(long offsetNanos) {
+        for (int i = 0; i < 50; i++) {
+            clock.follow(machine + offsetNanos);
+            pass(SECOND / 5);
+            clock.now();
+        }
     }
 
     private void pass(long nanos) {
