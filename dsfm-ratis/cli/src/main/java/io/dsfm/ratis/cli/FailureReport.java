@@ -91,7 +91,8 @@ final class FailureReport {
         if (failure instanceof ConfigException) {
             return ExitCode.USAGE;
         }
-        if (failure instanceof DamagedDataException) {
+        if (failure instanceof DamagedDataException
+                || failure instanceof NodeFailedException && failure.getCause() instanceof DamagedDataException) {
             return ExitCode.DAMAGED_DATA;
         }
         if (failure instanceof NodeStartException start) {

@@ -69,10 +69,20 @@ final class NodeCommand extends DsfmCommand {
                     "Start as a new node of a running group, and wait for 'dsfm member add'. Ignored once the node has data.")
     private boolean joins;
 
+    @Option(
+            names = "--bootstrap",
+            paramLabel = "MODE",
+            description =
+                    "With never, an empty node does not start a new group until 'dsfm bootstrap' is run (default: 'bootstrap' in the file, or else auto).")
+    private @Nullable String bootstrap;
+
     @Override
     public Integer call() throws Exception {
         if (name != null) {
             overrides.set("node", name);
+        }
+        if (bootstrap != null) {
+            overrides.set("bootstrap", bootstrap);
         }
         NodeConfig config = overrides.read(configFile);
         StoppableStart start = new StoppableStart();

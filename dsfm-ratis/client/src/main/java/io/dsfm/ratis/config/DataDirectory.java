@@ -136,6 +136,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         try {
             AbandonedData.requireNone(path);
+            SupersededData.requireNone(path);
             if (Files.exists(path.resolve(DataIdentity.FILE))) {
                 requireOwn(config, identity(config, specificationVersion), DataIdentity.read(path));
             } else {
@@ -242,6 +243,7 @@ public final class DataDirectory implements AutoCloseable {
             throws IOException, ConfigException, DamagedDataException {
         Path path = config.dataDirectory();
         AbandonedData.requireNone(path);
+        SupersededData.requireNone(path);
         if (Files.exists(path.resolve(DataIdentity.FILE))) {
             DataIdentity stored = DataIdentity.read(path);
             requireOwn(config, own, stored);

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param instances how each of the {@code variants} runs, in the same order
  * @param threads the idle strategy
  * @param network the listen addresses and external addresses
+ * @param bootstrap whether the node may start a new group by itself
  */
 public record NodeConfig(
         String group,
@@ -48,7 +49,8 @@ public record NodeConfig(
         @Nullable Tls tls,
         List<InstanceProfile> instances,
         Threads threads,
-        Network network) {
+        Network network,
+        Bootstrap bootstrap) {
 
     /** Copies the lists and checks that {@code instances} matches {@code variants}. */
     public NodeConfig {
@@ -96,7 +98,8 @@ public record NodeConfig(
                 tls,
                 instances,
                 threads,
-                Network.DEFAULT);
+                Network.DEFAULT,
+                Bootstrap.AUTO);
     }
 
     /** Creates a configuration with the default idle strategy. */
@@ -228,6 +231,11 @@ public record NodeConfig(
     /** Returns a copy with the given idle strategy. */
     public NodeConfig with(Threads waiting) {
         return NodeConfigCopy.of(this, copy -> copy.threads = waiting);
+    }
+
+    /** Returns a copy with the given bootstrap mode. */
+    public NodeConfig with(Bootstrap mode) {
+        return NodeConfigCopy.of(this, copy -> copy.bootstrap = mode);
     }
 
     /** Returns a copy with the given instances. */

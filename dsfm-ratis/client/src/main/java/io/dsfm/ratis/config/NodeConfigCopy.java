@@ -16,6 +16,7 @@ final class NodeConfigCopy {
     List<InstanceProfile> instances;
     NodeConfig.Threads threads;
     Network network;
+    Bootstrap bootstrap;
 
     private NodeConfigCopy(NodeConfig original) {
         members = original.members();
@@ -27,6 +28,7 @@ final class NodeConfigCopy {
         instances = original.instances();
         threads = original.threads();
         network = original.network();
+        bootstrap = original.bootstrap();
     }
 
     /** Returns the configuration with the given change. */
@@ -50,6 +52,7 @@ final class NodeConfigCopy {
                 copy.tls,
                 copy.instances,
                 copy.threads,
-                copy.network);
+                copy.network,
+                copy.bootstrap);
     }
 }

@@ -112,6 +112,7 @@ public final class NodeConfigReader {
             root.reject("variants", "only shadows", "at least one instance without role: shadow");
         }
         Arbitration arbiter = arbiter(root.section("arbiter"), full);
+        Bootstrap bootstrap = root.choice("bootstrap", Bootstrap.AUTO);
         Timeouts timeouts = timeouts(root.section("timeouts"));
         Threads threads = threads(root.section("threads"));
         Limits limits = limits(root.section("limits"));
@@ -143,7 +144,8 @@ public final class NodeConfigReader {
                 tls,
                 instances,
                 threads,
-                network);
+                network,
+                bootstrap);
     }
 
     private static @Nullable Tls tls(@Nullable YamlSection section, List<Permission> permissions, ConfigPaths paths) {

@@ -46,6 +46,9 @@ public final class NodeConfigWriter {
                         .map(NodeConfigWriter::instance)
                         .collect(Collectors.joining(", ", "[", "]")));
         lines.add("release", name(config.release()));
+        if (config.bootstrap() != Bootstrap.AUTO) {
+            lines.add("bootstrap", name(config.bootstrap()));
+        }
         members(lines, config);
         listen(lines, config.network());
         arbiter(lines, config.arbiter());

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Bootstrap.</b> A majority, including this node, is empty at the same time, and no node reports data. A
  *       minority that lost its disks can never meet this condition. Each node must reply in two consecutive rounds,
- *       which proves that all were empty at one instant.
+ *       which proves that all were empty at one instant. Nodes that were seen empty before that instant count as
+ *       founders too. The caller can demand all members, or forbid bootstrapping ({@link Founders}).
  *   <li><b>Start fresh.</b> Another node counted this node's current directory id when it bootstrapped the group, or
  *       the leader vouches that this node is a new member. This node has acknowledged nothing, so it has lost nothing.
  *   <li><b>Rejoin.</b> The leader has replied, and the replies intersect every quorum that this node can have been
@@ -27,6 +29,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: Raft §5.2, §5.4; Viewstamped Replication Revisited §4.3, which explains why the leader must reply.
  */
 public class JoinRule {
+
+    /** Which members must be empty for this node to bootstrap the group. */
+    public enum Founders {
+        /** The node must not bootstrap the group. */
+        FORBIDDEN,
+        /** Every member. */
+        ALL,
+        /** A majority, once the caller has waited for the others. */
+        MAJORITY
+    }
 
     /** How the node starts to participate. */
     public sealed interface Decision {}
@@ -74,6 +86,10 @@ public class JoinRule {
     private @Nullable Reply[] current;
     /** Whether each node last reported data. Kept across rounds, because a node may miss some. */
     private final boolean[] hasData;
+    /** The directory id with which each node last reported being empty, or 0. */
+    private final long[] emptyIds;
+    /** The same, as of the start of the current round. */
+    private long[] emptyIdsBefore;
     /** Whether the group has had members other than those polled, which proves that it already exists. */
     private boolean hasChangedMembers;
 
@@ -92,6 +108,8 @@ public class JoinRule {
         this.previous = new Reply[nodes];
         this.current = new Reply[nodes];
         this.hasData = new boolean[nodes];
+        this.emptyIds = new long[nodes];
+        this.emptyIdsBefore = new long[nodes];
     }
 
     /** Returns the id of the current round. */
@@ -102,6 +120,7 @@ public class JoinRule {
     /** Records a node's reply to round {@code repliedPollId}. */
     public void onReply(int node, long repliedPollId, Reply reply) {
         hasData[node] = reply.status != JoinStatus.NEW;
+        emptyIds[node] = hasData[node] ? 0 : reply.directoryId;
         if (repliedPollId == pollId && node != self) {
             current[node] = reply;
         }
@@ -117,13 +136,18 @@ public class JoinRule {
         hasChangedMembers = true;
     }
 
+    /** Like {@link #decide(boolean, Founders)}, for a node that may bootstrap the group with a majority. */
+    public @Nullable Decision decide(boolean isSettled) {
+        return decide(isSettled, Founders.MAJORITY);
+    }
+
     /**
      * Returns the decision, or null if the node must keep polling.
      *
      * @param isSettled whether the node has polled long enough that any election in which it voted before losing its
      *     disk is over, and nodes started at the same time are up
      */
-    public @Nullable Decision decide(boolean isSettled) {
+    public @Nullable Decision decide(boolean isSettled, Founders required) {
         for (Reply reply : current) {
             boolean isFounded = reply != null && reply.status == JoinStatus.FULL && reply.countedRequester;
             if (isFounded && own.status() == JoinStatus.NEW) {
@@ -136,13 +160,17 @@ public class JoinRule {
             return null;
         }
         Decision decision = rejoinWithLeader();
-        if (decision == null) {
-            decision = bootstrapIfAllAreEmpty();
+        if (decision == null && required != Founders.FORBIDDEN) {
+            decision = bootstrapIfEmpty(required == Founders.ALL ? current.length : majority());
         }
-        if (decision == null && isComplete) {
+        // A lone empty node has nobody to rejoin: it would lead a new group.
+        boolean isAloneAndEmpty = current.length == 1 && own.status() == JoinStatus.NEW;
+        if (decision == null && isComplete && !isAloneAndEmpty) {
             decision = rejoinWithoutLeader();
         }
-        if (decision == null && (isComplete || count(current, JoinStatus.NEW) + 1 >= majority())) {
+        boolean mayBootstrap = required == Founders.MAJORITY && count(current, JoinStatus.NEW) + 1 >= majority();
+        if (decision == null && (isComplete || mayBootstrap)) {
+            emptyIdsBefore = emptyIds.clone();
             previous = current;
             current = new Reply[current.length];
             pollId++;
@@ -179,7 +207,7 @@ public class JoinRule {
         return current.length - majority() + 1;
     }
 
-    private @Nullable Decision bootstrapIfAllAreEmpty() {
+    private @Nullable Decision bootstrapIfEmpty(int needed) {
         if (own.status() != JoinStatus.NEW || hasChangedMembers) {
             return null;
         }
@@ -198,7 +226,12 @@ public class JoinRule {
                 founders.add(reply.directoryId);
             }
         }
-        return founders.size() >= majority() ? new Bootstrap(JoinState.NO_IDENTITY, founders) : null;
+        if (founders.size() < needed) {
+            return null;
+        }
+        // A slow node that is left out could only rejoin, for which it needs a leader and most of the founders.
+        Arrays.stream(emptyIdsBefore).filter(id -> id != 0).forEach(founders::add);
+        return new Bootstrap(JoinState.NO_IDENTITY, founders);
     }
 
     private @Nullable Decision rejoinWithoutLeader() {

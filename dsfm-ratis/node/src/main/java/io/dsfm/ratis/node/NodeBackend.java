@@ -37,6 +37,8 @@ import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StopNotice;
+import io.dsfm.ratis.proto.StreamEndReason;
+import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.VersionTried;
@@ -210,7 +212,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<byte[]> query(byte[] query) {
-        if (!log.isLeader()) {
+        if (!log.isLeader() || peers.rivals().refusal() != null) {
             // Only the leader answers, since a follower may lag behind the released results.
             return CompletableFuture.failedFuture(new RefusedException(refusal()));
         }
@@ -221,7 +223,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<DatedAnswer> queryHere(byte[] query) {
-        if (!members.list().isObserver(config.node())) {
+        if (!members.list().isObserver(config.node()) || peers.rivals().refusal() != null) {
             return NodeService.super.queryHere(query);
         }
         Long asOfNanos = peers.asOfNanos(); // read first, so that the queried state is at least this fresh
@@ -243,7 +245,19 @@ final class NodeBackend implements NodeService {
         if (execution.isRestoring()) {
             stream.redirect(request, sink, "this node is restoring its state");
         } else {
-            stream.subscribe(request, sink);
+            String refusal = peers.rivals().refusal();
+            if (refusal == null) {
+                stream.subscribe(request, sink);
+                return;
+            }
+            sink.onEnded(StreamEnded.newBuilder()
+                    .setSubscriptionId(request.getSubscriptionId())
+                    .setReason(
+                            StreamEndReason
+                                    .STREAM_TOO_MANY) // with this reason, clients of every version try another node
+                    .setResumeSequence(request.getFromSequence())
+                    .setDetail(refusal)
+                    .build());
         }
     }
 
@@ -379,5 +393,10 @@ final class NodeBackend implements NodeService {
     @Override
     public void onStopNotice(StopNotice notice) {
         stopNotices.onNotice(notice, System.nanoTime());
+    }
+
+    @Override
+    public void permitBootstrap() {
+        join.permitBootstrap();
     }
 }

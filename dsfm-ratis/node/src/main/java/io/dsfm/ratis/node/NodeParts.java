@@ -263,7 +263,8 @@ final class NodeParts {
                 .introduce(new Introduction(
                         config.application(),
                         () -> builds.handshakeVersion(join.identity(), versions.version()),
-                        join::identity));
+                        join::identity,
+                        peers.rivals()));
         recovery.learn(stored.missing());
         execution.stream().start();
         peers.onCommittedBefore(execution.stream().foundIndex());

@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.StatusDigest;
 import io.dsfm.ratis.node.join.JoinCoordinator;
+import io.dsfm.ratis.node.join.Rivals;
 import io.dsfm.ratis.node.log.MemberList;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.log.RatisLogReader;
@@ -59,6 +60,7 @@ final class StatusReader {
     private final MemberChanges changes;
     private final CatchUpProtocol catchUp;
     private final Readiness readiness;
+    private final Rivals rivals;
     private final StopNotices stopNotices;
     private final long startedNanos = System.nanoTime();
 
@@ -78,6 +80,7 @@ final class StatusReader {
                 .toList();
         this.catchUp = parts.peers.catchUp();
         this.readiness = parts.readiness;
+        this.rivals = parts.peers.rivals();
         this.stopNotices = parts.stopNotices;
         this.shadows = parts.shadows;
         this.connections = connections;
@@ -132,6 +135,7 @@ final class StatusReader {
                 .setSnapshotTrouble(snapshotProblems.describe())
                 .setGroupIdentity(join.groupIdText())
                 .addAllWarnings(join.warnings())
+                .addAllWarnings(rivals.warnings())
                 .setRestoring(execution.isRestoring())
                 .setVotersChanging(changes.areVotersChanging())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))

@@ -60,7 +60,7 @@ record StoredState(
             }
             NodeConfig config = withVoters(configured, members.list());
             Path storage = raftDirectory(directory);
-            JoinState joinState = joinState(config, directory);
+            JoinState joinState = joinState(config, directory, !members.list().isObserver(config.node()));
             Watermark missing = RatisStarter.prepare(config, storage, resultsDirectory(directory));
             // Derived from the clock, so that replies to an earlier run of this node are not mistaken for current ones.
             long firstRequestId = System.nanoTime() & Long.MAX_VALUE >> 1;
@@ -103,7 +103,8 @@ record StoredState(
         return config.withMembers(members);
     }
 
-    private static JoinState joinState(NodeConfig config, Path directory) throws DamagedDataException, IOException {
+    private static JoinState joinState(NodeConfig config, Path directory, boolean isVoter)
+            throws DamagedDataException, IOException {
         Path storage = raftDirectory(directory);
         JoinState stored = JoinStateLoader.open(directory, storage);
         Path group = RatisStarter.group(config, storage);
@@ -113,6 +114,7 @@ record StoredState(
                 SnapshotStore.newestNamed(group),
                 SnapshotStore.newestNamedTerm(group),
                 config.members().stream().map(Member::node).toList(),
+                isVoter,
                 stored);
     }
 

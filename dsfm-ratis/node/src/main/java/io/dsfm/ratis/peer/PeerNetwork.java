@@ -34,6 +34,14 @@ public interface PeerNetwork extends AutoCloseable {
         return Optional.of(true);
     }
 
+    /**
+     * Whether the nodes that were running and calling this node when it started have had their handshakes processed. A node
+     * must not bootstrap a group before that, because its configuration may omit them.
+     */
+    default boolean hasHeardCallers() {
+        return true;
+    }
+
     /** Why the node rejected this node's handshake; empty if it accepted it or is unreachable. */
     default String refusal(String node) {
         return "";

@@ -3,6 +3,7 @@ package io.dsfm.ratis.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.JoinRule.Bootstrap;
+import io.dsfm.ratis.core.JoinRule.Founders;
 import io.dsfm.ratis.core.JoinRule.Rejoin;
 import io.dsfm.ratis.core.JoinRule.Reply;
 import java.util.Set;
@@ -171,6 +172,50 @@ final class JoinRuleTest {
             answer(admission, 2, fresh(12));
             assertThat(admission.decide(true)).isNull();
         }
+    }
+
+    @Test
+    void aLoneNodeThatKnowsOfItsGroupOrMustNotBootstrapKeepsWaiting() {
+        JoinRule outdated = admission(1);
+        outdated.onOtherMembers();
+
+        assertThat(outdated.decide(true)).isNull();
+        assertThat(admission(1).decide(true, Founders.FORBIDDEN)).isNull();
+    }
+
+    @Test
+    void anExplicitBootstrapWaitsForEveryMember() {
+        JoinRule admission = admission(3);
+        for (int round = 0; round < 5; round++) {
+            answer(admission, 1, fresh(11));
+            assertThat(admission.decide(true, Founders.ALL)).isNull();
+        }
+        for (int round = 0; round < 5; round++) {
+            answer(admission, 1, fresh(11));
+            answer(admission, 2, fresh(12));
+            assertThat(admission.decide(true, Founders.FORBIDDEN)).isNull();
+        }
+        answer(admission, 1, fresh(11));
+        answer(admission, 2, fresh(12));
+
+        assertThat(admission.decide(true, Founders.ALL))
+                .isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L, 12L)));
+    }
+
+    @Test
+    void aSlowNodeIsAFounderIfItWasEmptyBeforeTheLastRound() {
+        JoinRule admission = admission(5);
+        long late = admission.pollId() - 1;
+        admission.onReply(3, late, fresh(13));
+        answer(admission, 1, fresh(11));
+        answer(admission, 2, fresh(12));
+        assertThat(admission.decide(true)).isNull();
+
+        admission.onReply(4, late, fresh(14)); // by now it may have joined this group and lost its disk
+        answer(admission, 1, fresh(11));
+        answer(admission, 2, fresh(12));
+
+        assertThat(admission.decide(true)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L, 12L, 13L)));
     }
 
     private static JoinRule admission(int nodes) {

@@ -48,7 +48,7 @@ final class JoinProtocol {
     /** Polls on every tick until this node participates, and then on slow ticks until it knows the group id. */
     void tick(boolean isSlowTick) {
         if (!join.isParticipating() || isSlowTick && join.identity() == JoinState.NO_IDENTITY) {
-            Watermark directoryId = new Watermark(0, 0, join.directoryId());
+            Watermark directoryId = new Watermark(FoundersMessage.ACCEPTED, 0, join.directoryId());
             long pollId = join.pollId() | JOIN_POLL_BIT;
             ProgressMessage poll = new ProgressMessage(
                     Kind.ASK, log.term(), log.lastEntry(), directoryId, pollId, recovery.isRecovering());
@@ -63,6 +63,11 @@ final class JoinProtocol {
         } else {
             join.onReply(from, message.pollId() & ~JOIN_POLL_BIT, message.reply(), from.equals(log.leaderId()));
         }
+    }
+
+    void onFounders(String from, FoundersMessage message) {
+        join.onFounders(message.founders());
+        onReply(from, message.reply(), null);
     }
 
     /** Handles a join poll or a version 0.1 node's reply to one. Returns false for any other message. */
@@ -90,7 +95,15 @@ final class JoinProtocol {
         boolean leads = term != ProgressSender.NOT_LEADING && term == termBefore;
         JoinRule.Reply reply = join.reply(
                 poll.watermark().sequence(), leads && hasNeverVoted.test(from), leads ? term : log.term(), last, leads);
-        byte[] message = new JoinReplyMessage(poll.requestId(), reply).encode();
-        sender.send(from, MembershipVersion.appendTo(message, members.version()));
+        JoinReplyMessage message = new JoinReplyMessage(poll.requestId(), reply);
+        MembershipVersion version = members.version();
+        if (poll.watermark().term() == FoundersMessage.ACCEPTED
+                && join.founders().contains(poll.watermark().sequence())) {
+            sender.send(from, new FoundersMessage(message, join.founders()).encode());
+        } else if (reply.countedRequester() || version != null || members.contains(from)) {
+            // Any other reply would make a node that is still being added take itself for a member that has lost its
+            // data.
+            sender.send(from, MembershipVersion.appendTo(message.encode(), version));
+        }
     }
 }

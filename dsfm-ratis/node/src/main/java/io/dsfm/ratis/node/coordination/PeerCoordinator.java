@@ -12,6 +12,7 @@ import io.dsfm.ratis.node.election.LogProbe;
 import io.dsfm.ratis.node.election.VoteBackupFile;
 import io.dsfm.ratis.node.election.VoteGuard;
 import io.dsfm.ratis.node.join.JoinCoordinator;
+import io.dsfm.ratis.node.join.Rivals;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
 import io.dsfm.ratis.node.log.MemberList;
@@ -109,11 +110,16 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     private final JoinProtocol joinPolls;
     private final StalenessProtocol staleness;
     private final CatchUpProtocol catchUp;
+    private final Rivals rivals;
 
     private volatile @Nullable Future<?> ticking;
     private volatile int ticks;
     /** The tick at which this node last heard from a leader. */
     private volatile int heardTick;
+
+    private final MembershipListener listener;
+    /** The group id that clients have been told. */
+    private long announcedIdentity;
 
     private int leaderlessTicks;
     private volatile long leaderlessMillis;
@@ -146,6 +152,8 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         this.leaseNanos = config.timeouts().electionMin().toNanos();
         this.replicationDelay = replicationDelay;
         this.fatal = fatal;
+        this.listener = listener;
+        this.announcedIdentity = join.identity();
         String node = config.node();
 
         sender = new ProgressSender(node, members, network, log, execution, recovery);
@@ -170,6 +178,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         staleness = new StalenessProtocol(sender, log, execution, lease);
         catchUp = new CatchUpProtocol(
                 sender, log, execution, lease, config.timeouts().electionMax());
+        rivals = new Rivals(config, directory, members::contains, () -> catchUp.leaderId() != null, fatal);
         if (join.isParticipating()) {
             appendGate.open();
         }
@@ -209,6 +218,10 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
 
     public CatchUpProtocol catchUp() {
         return catchUp;
+    }
+
+    public Rivals rivals() {
+        return rivals;
     }
 
     public AppendGate appendGate() {
@@ -291,6 +304,10 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
 
     @Override
     public void onProgress(String from, byte[] body) {
+        if (FoundersMessage.matches(body)) {
+            joinPolls.onFounders(from, FoundersMessage.decode(body));
+            return;
+        }
         if (JoinReplyMessage.matches(body)) {
             JoinReplyMessage reply = JoinReplyMessage.decode(MembershipVersion.strip(body, JoinReplyMessage.BYTES));
             joinPolls.onReply(from, reply, MembershipVersion.find(body, JoinReplyMessage.BYTES));
@@ -370,6 +387,12 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
 
         tryJoin();
         joinPolls.tick(isSlowTick);
+        long identity = join.identity();
+        rivals.tick(identity, System.nanoTime());
+        if (identity != announcedIdentity) {
+            announcedIdentity = identity;
+            listener.onMembersChanged(); // sends each client a new welcome
+        }
         if (join.isParticipating()) {
             catchUp.tick(isSlowTick);
             leaderlessTicks = catchUp.leaderId() == null ? leaderlessTicks + 1 : 0;
@@ -427,14 +450,19 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     /** Starts accepting entries as soon as the join polls allow it. */
     private void tryJoin() {
         try {
-            boolean hasJoined = join.tryParticipate(term -> {
-                log.advanceTerm(term);
-                guard.onVoted(term, self.node());
-            });
+            boolean hasJoined = join.tryParticipate(
+                    term -> {
+                        log.advanceTerm(term);
+                        guard.onVoted(term, self.node());
+                    },
+                    network.hasHeardCallers());
             if (hasJoined) {
                 appendGate.open();
             }
             join.onProgress();
+            if (hasJoined && join.isFounder()) {
+                rivals.onFounded(System.currentTimeMillis());
+            }
         } catch (IOException | UncheckedIOException e) {
             fatal.onFatal("this node cannot join its group: " + e.getMessage(), e);
         }
@@ -493,6 +521,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     @Override
     public void onLinkUp(String node) {
         followers.onLinkUp(node);
+        rivals.onMet(node);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.election;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
+import io.dsfm.ratis.node.lifecycle.NodeState;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.node.membership.Members;
@@ -64,7 +65,11 @@ public final class Leadership {
 
     /** Whether this node is the leader and can produce results, possibly after a short wait. */
     public boolean acceptsRequests() {
-        return log.isLeader() && execution.isFit() && !execution.release().isHalted();
+        return log.isLeader() && execution.isFit() && !execution.release().isHalted() && !hasFailed();
+    }
+
+    private boolean hasFailed() {
+        return lifecycle.state() == NodeState.FAILED;
     }
 
     /**
@@ -104,6 +109,9 @@ public final class Leadership {
     }
 
     private String leadersReason() {
+        if (hasFailed()) {
+            return "this node has failed, see its log";
+        }
         if (lifecycle.isTransferring()) {
             return "a leadership transfer is in progress";
         }

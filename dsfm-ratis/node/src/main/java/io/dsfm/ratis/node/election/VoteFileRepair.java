@@ -33,10 +33,17 @@ public final class VoteFileRepair {
      * @param segments Ratis's directory for the log and the vote
      * @param covered the last index in the newest snapshot, or -1
      * @param snapshotTerm the term at that index
+     * @param isVoter false for a learner or observer, which has never voted if it has no backup
      * @return the node's join state after the repair
      */
     public static JoinState restore(
-            Path directory, Path segments, long covered, long snapshotTerm, List<String> members, JoinState state)
+            Path directory,
+            Path segments,
+            long covered,
+            long snapshotTerm,
+            List<String> members,
+            boolean isVoter,
+            JoinState state)
             throws IOException {
         StoredVote recorded = VoteBackupFile.read(directory, members);
         if (recorded != null && isReverted(segments, recorded)) {
@@ -59,7 +66,7 @@ public final class VoteFileRepair {
         StoredVote vote =
                 recorded != null && recorded.term() >= logTerm ? recorded : new StoredVote(logTerm, StoredVote.NO_VOTE);
         JoinState next = state;
-        if (recorded == null && members.size() > 1 && state.status() == JoinStatus.FULL) {
+        if (recorded == null && isVoter && members.size() > 1 && state.status() == JoinStatus.FULL) {
             // Rejoin as after a lost disk, but keep the log: the peers know in which terms it may have voted.
             next = state.withStatus(JoinStatus.JOINING);
             JoinStateFile.write(directory, next);

@@ -1,10 +1,13 @@
 package io.dsfm.ratis.node.join;
 
+import static io.dsfm.ratis.config.Bootstrap.AUTO;
+
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinRule;
 import io.dsfm.ratis.core.JoinRule.Bootstrap;
 import io.dsfm.ratis.core.JoinRule.Decision;
+import io.dsfm.ratis.core.JoinRule.Founders;
 import io.dsfm.ratis.core.JoinRule.Rejoin;
 import io.dsfm.ratis.core.JoinRule.Reply;
 import io.dsfm.ratis.core.JoinState;
@@ -16,9 +19,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -44,8 +49,8 @@ public final class JoinCoordinator {
      */
     private static final Duration SETTLED_MIN = Duration.ofSeconds(5);
 
-    /** Delay before bootstrapping, so that members missing from this node's configuration have time to connect. */
-    private static final long HELLO_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    /** How long a permission from {@code dsfm bootstrap} lasts. The command renews it while it waits. */
+    private static final long PERMIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** An empty node that has not polled for this long has joined or is down. */
     private static final long POLLER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -61,6 +66,17 @@ public final class JoinCoordinator {
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final boolean isJoining;
     private final boolean isObserver;
+    private final boolean isAutomatic;
+    /** Until when {@code dsfm bootstrap} permits this node to bootstrap the group. */
+    private long permittedUntilNanos = System.nanoTime();
+    /** When a member last replied for the first time. More are likely to follow. */
+    private long arrivalNanos = System.nanoTime();
+
+    private final Set<String> arrived = new HashSet<>();
+    /** The founders' directory ids according to another founder, which this node passes on in turn. */
+    private Set<Long> reportedFounders = Set.of();
+    /** Whether this node has taken part in bootstrapping the group during this run. */
+    private boolean isFounder;
     /** The leader's last entry when it most recently admitted this node as a new member, or null. */
     private @Nullable EntryId leaderLastEntry;
     /** Whether this node's addition to the group has committed during this run. */
@@ -104,6 +120,7 @@ public final class JoinCoordinator {
         this.members = config.members().stream().map(NodeConfig.Member::node).toList();
         this.isJoining = isJoining;
         this.isObserver = config.self().role() == NodeConfig.Role.OBSERVER;
+        this.isAutomatic = config.bootstrap() == AUTO;
         this.recovery = recovery;
         this.state = stored;
         this.isParticipating = stored.status() == JoinStatus.FULL;
@@ -149,6 +166,28 @@ public final class JoinCoordinator {
         if (state.admittedAt() != null && !isStale(entry)) {
             isAdded = true; // persisted by the next onProgress()
         }
+    }
+
+    /** Whether this node has taken part in bootstrapping the group during this run. */
+    public synchronized boolean isFounder() {
+        return isFounder;
+    }
+
+    /** Returns the directory ids of the nodes that bootstrapped the group, as far as this node knows them. */
+    public Set<Long> founders() {
+        return state.founders();
+    }
+
+    /** Records the founders that another node reports, if this node is one of them. */
+    public synchronized void onFounders(Set<Long> founders) {
+        if (founders.contains(state.directoryId())) {
+            reportedFounders = founders;
+        }
+    }
+
+    /** Lets this node bootstrap the group for a short time, if all members are empty. */
+    public synchronized void permitBootstrap() {
+        permittedUntilNanos = System.nanoTime() + PERMIT_NANOS;
     }
 
     /** Returns the id of the current poll round. */
@@ -207,6 +246,7 @@ public final class JoinCoordinator {
         int index = members.indexOf(from);
         if (index >= 0) {
             rule.onReply(index, pollId, reply);
+            arrivalNanos = arrived.add(from) ? System.nanoTime() : arrivalNanos;
         }
         if (isParticipating && isFollowed && reply.identity() != JoinState.NO_IDENTITY) {
             onGroupId(reply.identity());
@@ -260,18 +300,17 @@ public final class JoinCoordinator {
      * Starts participating if the replies allow it, and persists the decision.
      *
      * @param terms moves Raft to the given term and prevents another vote in it
+     * @param hasHeardCallers whether running nodes that this node's configuration omits have had their say
      * @return whether the node has started to participate in this call
      */
-    public synchronized boolean tryParticipate(TermAdvancer terms) throws IOException {
+    public synchronized boolean tryParticipate(TermAdvancer terms, boolean hasHeardCallers) throws IOException {
         if (isParticipating) {
             return false;
         }
         long now = System.nanoTime();
         startNanos = startNanos == 0 ? now : startNanos;
-        Decision decision = rule.decide(now - startNanos >= settledNanos);
-        if (decision instanceof Bootstrap begin && !begin.founders().isEmpty() && now - startNanos < HELLO_NANOS) {
-            return false;
-        }
+        Decision decision = rule.decide(
+                now - startNanos >= settledNanos, hasHeardCallers ? requiredFounders(now) : Founders.FORBIDDEN);
         if (decision instanceof Rejoin && isObserver && state.status() == JoinStatus.NEW) {
             // Ratis cannot advance a non-voter's term. Wait for a leader to confirm that this node has never voted.
             decision = null;
@@ -280,7 +319,9 @@ public final class JoinCoordinator {
             boolean isMixed = begin.founders().stream().anyMatch(directoryId -> directoryId < 0);
             long identity = isMixed ? JoinState.FIRST_FORMAT : begin.identity();
             EntryId admittedAt = isJoining ? leaderLastEntry : null;
-            persist(new JoinState(JoinStatus.FULL, state.directoryId(), identity, begin.founders(), admittedAt));
+            Set<Long> founders = begin.founders().isEmpty() ? reportedFounders : begin.founders();
+            persist(new JoinState(JoinStatus.FULL, state.directoryId(), identity, founders, admittedAt));
+            isFounder = !isJoining && !isObserver;
             if (admittedAt == null) {
                 recovery.begin();
             } else {
@@ -291,14 +332,16 @@ public final class JoinCoordinator {
                     "participating in the group for the first time: node={}, group={}, nodes without data={}",
                     node,
                     group,
-                    begin.founders().isEmpty() ? "1" : begin.founders().size());
+                    Math.max(1, founders.size()));
         } else if (decision instanceof Rejoin join) {
             if (isJoining) { // started as a learner it would not vote, and would lose track of its earlier vote
                 throw new IOException(
                         "it is already a member and has lost its data; restart it without '--join' to recover the data");
             }
             persist(state.withStatus(JoinStatus.JOINING).withIdentity(join.identity()));
-            terms.advanceTo(join.term());
+            if (!isObserver) { // it has never voted
+                terms.advanceTo(join.term());
+            }
             recovery.join(join.floor());
             LOG.info(
                     "this node's data is missing or incomplete, rejoining from its peers: node={}, group={},"
@@ -314,6 +357,16 @@ public final class JoinCoordinator {
         }
         isParticipating = true;
         return true;
+    }
+
+    private Founders requiredFounders(long now) {
+        if (isJoining || isObserver) {
+            return Founders.FORBIDDEN;
+        }
+        if (isAutomatic) {
+            return now - arrivalNanos >= settledNanos ? Founders.MAJORITY : Founders.ALL;
+        }
+        return now - permittedUntilNanos < 0 ? Founders.ALL : Founders.FORBIDDEN;
     }
 
     /** Records a poll from an empty node, and warns if that node has been waiting for long. */
@@ -414,6 +467,15 @@ public final class JoinCoordinator {
             return "node " + node + " has no data, and its configuration does not list the voters of group " + group
                     + " (reported by " + otherMembers + "): list them as 'dsfm member list' shows them, and restart it";
         }
+        String hint = isAutomatic || isJoining || isObserver ? "" : "; if the group is new, run 'dsfm bootstrap'";
+        if (members.size() == 1) {
+            return "node " + node + " has no data and does not start a new group " + group + ", because "
+                    + (unlistedNode == null
+                            ? "it is configured or started not to" + hint
+                            : unlistedNode
+                                    + " has data of that group: list the voters as 'dsfm member list' shows them")
+                    + "; if its disk was not mounted, restart it with its data";
+        }
         List<String> others = new ArrayList<>();
         for (int index = 0; index < members.size(); index++) {
             if (!members.get(index).equals(node)) {
@@ -427,6 +489,7 @@ public final class JoinCoordinator {
         return "node " + node + " has no data and does not vote until it knows the state of the other nodes of group "
                 + group + ": " + String.join(", ", others)
                 + "; start the nodes that do not answer; if a node's disk was not mounted, restart it with its data"
+                + hint
                 + (unlistedNode == null
                         ? ""
                         : "; its configuration does not list " + unlistedNode

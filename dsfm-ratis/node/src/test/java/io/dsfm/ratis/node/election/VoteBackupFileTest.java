@@ -44,12 +44,12 @@ final class VoteBackupFileTest {
         vote(given);
         new StoredVote(7, StoredVote.NO_VOTE).write(segments);
 
-        VoteFileRepair.restore(directory, segments, -1, 0, members, JoinState.empty(1));
+        VoteFileRepair.restore(directory, segments, -1, 0, members, true, JoinState.empty(1));
         assertThat(StoredVote.read(segments)).isEqualTo(given);
 
         StoredVote later = new StoredVote(8, StoredVote.NO_VOTE); // not told to anybody, and so not noted
         later.write(segments);
-        VoteFileRepair.restore(directory, segments, -1, 0, members, JoinState.empty(1));
+        VoteFileRepair.restore(directory, segments, -1, 0, members, true, JoinState.empty(1));
         assertThat(StoredVote.read(segments)).isEqualTo(later);
     }
 
