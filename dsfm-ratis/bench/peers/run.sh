@@ -4,22 +4,31 @@ set -euo pipefail
 unset CDPATH # otherwise `cd` may pick another directory, and prints it
 
 readonly ALL_SYSTEMS=(dsfm ratis-grpc ratis-netty jraft aeron jgroups)
+readonly OPERATED_SYSTEMS=(dsfm jraft aeron jgroups)
 
 usage() {
     cat <<USAGE
 usage: run.sh [SYSTEM...] [OPTION...]
+       run.sh --operations [SYSTEM...] [OPTION...]
+       run.sh --stalls [OPTION...]
        run.sh NAME --class-path PATH [OPTION...]
        run.sh --summary [--results FILE] | --probe
 
   SYSTEM             any of ${ALL_SYSTEMS[*]} (default: all)
   --quick            fewer and shorter measurements, with cold JVMs
+  --operations       snapshots, a leader kill and a rolling restart under load, for ${OPERATED_SYSTEMS[*]}
+  --stalls           DSFM only: the waits during snapshots, restarts, a version flip and garbage collections
+  --state MIB        with those two: the size of the state (default: 256; --stalls: 1024)
+  --rate N           with those two: requests per second (default: 5000; garbage collection: 20000)
+  --seconds N        with those two: the duration (default: 300; --stalls: 40, plus its events)
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
   --repeat N         run everything N times
   --failover-rate N  requests per second while the leader is killed (default: 500; quick: 100)
+  --kills N          leader kills per failover setup (default: 5; quick: 1)
   --wait-quiet S     before each setup, wait up to S seconds for other programs to be idle (default: 30)
   --results FILE     append the results to this file (default: target/results.jsonl next to this script)
   --class-path PATH  the classes and dependencies of an external system called NAME
-  --summary          print the medians of all full runs in the results file
+  --summary          print all runs in the results file, except quick ones
   --probe            measure the cost of fsync, thread wake-ups and loopback messages on this machine
 
 environment: BENCH_JAVA          the java command for the load generator and the servers
@@ -36,16 +45,23 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
 root=${here%/dsfm-ratis/bench/peers}
 java=${BENCH_JAVA:-java}
 results=$here/target/results.jsonl
-action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external=''
-systems=()
+action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' scenario_option=''
+systems=() properties=()
 while (($#)); do
     case $1 in
         --setups | --results | --class-path) (($# > 1)) || fail "$1 needs a value" ;;
-        --repeat | --failover-rate) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
+        --repeat | --failover-rate | --kills | --rate | --seconds) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
+        --state) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999" ;;
         --wait-quiet) [[ ${2:-} =~ ^[0-9]{1,7}$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999999" ;;
     esac
     case $1 in
-        --quick) mode=quick ;;
+        --quick | --operations | --stalls)
+            [[ $mode == full || $mode == "${1#--}" ]] || fail "$1 cannot be combined with --$mode"
+            mode=${1#--}
+            ;;
+        --state) state=$2 scenario_option=$1 && shift ;;
+        --rate | --seconds) properties+=("-Dbench.${1#--}=$2") && scenario_option=$1 && shift ;;
+        --kills) properties+=("-Dbench.kills=$2") && shift ;;
         --setups) setups=$2 && shift ;;
         --repeat) repeat=$2 && shift ;;
         --failover-rate) failover_rate=$2 && shift ;;
@@ -59,13 +75,21 @@ while (($#)); do
     esac
     shift
 done
-((${#systems[@]})) || systems=("${ALL_SYSTEMS[@]}")
+case $mode in
+    operations) accepted=("${OPERATED_SYSTEMS[@]}") state=${state:-256} ;;
+    stalls) accepted=(dsfm) state=${state:-1024} ;;
+    *)
+        [[ -z $scenario_option ]] || fail "$scenario_option needs --operations or --stalls"
+        accepted=("${ALL_SYSTEMS[@]}") state=0
+        ;;
+esac
+((${#systems[@]})) || systems=("${accepted[@]}")
 command -v "$java" >/dev/null || fail "BENCH_JAVA is '$java', which does not exist; accepted: the java command of a JDK 17 or newer"
 
 modules=(core)
 if [[ $action == measure && -z $external ]]; then
     for system in "${systems[@]}"; do
-        [[ " ${ALL_SYSTEMS[*]} " == *" $system "* ]] || fail "unknown system: $system, accepted: ${ALL_SYSTEMS[*]}"
+        [[ " ${accepted[*]} " == *" $system "* ]] || fail "unknown system: $system, accepted: ${accepted[*]}"
         modules+=("${system%%-*}") # ratis-grpc is in the module ratis
     done
 fi
@@ -96,24 +120,27 @@ case $action in
 esac
 
 readonly HEAP=(-Xms256m -Xmx1g)
+# Room for the state, and for the copies that some systems make of a snapshot.
+readonly SERVER_HEAP=(-Xms256m "-Xmx$((state == 0 ? 1024 : 2048 + 2 * state))m")
 # Netty and Agrona use JDK internals.
 readonly OPENS=(--add-opens=java.base/{java.lang,java.nio,sun.nio.ch,jdk.internal.misc}=ALL-UNNAMED)
 
-# Sets up DSFM's nodes like `./dsfm node`: the same jars, JVM options, and CDS archive or AOT cache.
+# Prints the main jar among the given ones.
+main_jar() {
+    printf '%s\n' "$@" | grep -vE -e '-(sources|javadoc|tests)\.jar$' | head -n 1
+}
+
+# The nodes are started by the launcher, with the benchmark's state machines as the application.
 configure_dsfm() {
-    local java_home prepared lib=$root/dsfm-ratis/package/target/lib
-    java_home=$("$java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
-    prepared=$(JAVA_HOME=$java_home DSFM_CLASSPATH='' DSFM_CACHE=$here/target/cache "$root/dsfm" prepare)
+    local lib=$root/dsfm-ratis/package/target/lib
     class_path="$lib/*:$lib/lab/*:$here/core/target/classes:$here/dsfm/target/classes"
-    client_flags=("-Ddsfm.class-archive=/${prepared#*/}" -Ddsfm.log.level=OFF)
-    server_flags=(-Dio.netty.leakDetection.level=disabled -XX:GCTimeRatio=99 -XX:+CrashOnOutOfMemoryError -XX:-CreateCoredumpOnCrash)
-    [[ ${BENCH_SERVER_FLAGS:-} =~ -XX:\+Use[A-Za-z0-9]+GC ]] || server_flags+=(-XX:+UseG1GC)
-    if (($(nproc) <= 4)); then
-        server_flags+=(-XX:InlineSmallCode=500 -XX:FreqInlineSize=100)
-    fi
-    if grep -qsE '\[(always|madvise)\]' /sys/kernel/mm/transparent_hugepage/enabled; then
-        server_flags+=(-XX:+UseTransparentHugePages)
-    fi
+    client_flags=("-Dbench.launcher=$root/dsfm" -Ddsfm.log.level=OFF)
+    server_flags=()
+    JAVA_HOME=$("$java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
+    DSFM_CLASSPATH=$(main_jar "$here"/core/target/*.jar):$(main_jar "$here"/dsfm/target/*.jar):$(main_jar "$lib"/lab/dsfm-demo-*.jar)
+    export JAVA_HOME DSFM_CLASSPATH DSFM_CACHE=$here/target/cache
+    unset DSFM_JAVA_OPTS
+    "$root/dsfm" prepare >/dev/null
 }
 
 configure_peer() {
@@ -122,7 +149,7 @@ configure_peer() {
     server_flags=("${OPENS[@]}" -Dorg.slf4j.simpleLogger.{showDateTime=true,defaultLogLevel=warn})
 }
 
-[[ $mode == full ]] || failover_rate=${failover_rate:-100}
+[[ $mode != quick ]] || failover_rate=${failover_rate:-100}
 run=$(date -u +%Y%m%dT%H%M%SZ)
 status=0
 for ((i = 0; i < repeat; i++)); do
@@ -135,7 +162,8 @@ for ((i = 0; i < repeat; i++)); do
             configure_peer "$(class_path_of "${system%%-*}")"
         fi
         "$java" "${HEAP[@]}" "${OPENS[@]}" "${client_flags[@]}" "-Dbench.failover.rate=${failover_rate:-500}" \
-            "-Dbench.server.flags=${HEAP[*]} ${server_flags[*]} ${BENCH_SERVER_FLAGS:-}" \
+            "-Dbench.state.mebibytes=$state" ${properties[@]+"${properties[@]}"} \
+            "-Dbench.server.flags=${SERVER_HEAP[*]} ${server_flags[*]:-} ${BENCH_SERVER_FLAGS:-}" \
             -cp "$class_path" io.dsfm.ratis.peers.PeerBench \
             "$system" "$run" "$results" "$here/target/logs/$run" "$mode" "$wait_quiet" "$setups" || status=1
     done

@@ -21,7 +21,14 @@ public final class FailoverLoad implements AutoCloseable {
         void run() throws E, InterruptedException;
     }
 
+    /** Told about each request that has been answered or has failed, on any thread. */
+    @FunctionalInterface
+    public interface Listener {
+        void onDone(long dueNanos, long nowNanos, boolean isAnswered);
+    }
+
     private final Sender sender;
+    private final Listener listener;
     private final Pace pace;
     private final int maxInFlight;
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -31,8 +38,9 @@ public final class FailoverLoad implements AutoCloseable {
     /** Set during a failover. Completes with the time of the first result of a request sent while it was set. */
     private volatile @Nullable CompletableFuture<Long> firstResultNanos;
 
-    private FailoverLoad(Sender sender, int perSecond, int maxInFlight) {
+    private FailoverLoad(Sender sender, int perSecond, int maxInFlight, Listener listener) {
         this.sender = sender;
+        this.listener = listener;
         this.pace = Pace.fixed(perSecond, System.nanoTime());
         this.maxInFlight = maxInFlight;
     }
@@ -43,7 +51,15 @@ public final class FailoverLoad implements AutoCloseable {
      * @param maxInFlight requests are skipped while this many are in flight, except during a failover
      */
     public static FailoverLoad start(Sender sender, int perSecond, int maxInFlight) {
-        FailoverLoad load = new FailoverLoad(sender, perSecond, maxInFlight);
+        return start(new FailoverLoad(sender, perSecond, maxInFlight, (dueNanos, nowNanos, isAnswered) -> {}));
+    }
+
+    /** Starts sending, and skips no request however many are in flight. */
+    public static FailoverLoad start(Sender sender, int perSecond, Listener listener) {
+        return start(new FailoverLoad(sender, perSecond, Integer.MAX_VALUE, listener));
+    }
+
+    private static FailoverLoad start(FailoverLoad load) {
         load.thread.setDaemon(true);
         load.thread.start();
         return load;
@@ -52,10 +68,11 @@ public final class FailoverLoad implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                LoadClock.SYSTEM.awaitNanos(pace.next(System.nanoTime()));
+                long dueNanos = pace.next(System.nanoTime());
+                LoadClock.SYSTEM.awaitNanos(dueNanos);
                 CompletableFuture<Long> firstResult = firstResultNanos;
                 if (firstResult != null || inFlight.get() < maxInFlight) {
-                    send(firstResult);
+                    send(dueNanos, firstResult);
                 }
             }
         } catch (InterruptedException e) {
@@ -63,10 +80,11 @@ public final class FailoverLoad implements AutoCloseable {
         }
     }
 
-    private void send(@Nullable CompletableFuture<Long> firstResult) {
+    private void send(long dueNanos, @Nullable CompletableFuture<Long> firstResult) {
         inFlight.incrementAndGet();
         sender.send().whenComplete((result, failure) -> {
             inFlight.decrementAndGet();
+            listener.onDone(dueNanos, System.nanoTime(), failure == null);
             if (failure == null && firstResult != null) {
                 firstResult.complete(System.nanoTime());
             }

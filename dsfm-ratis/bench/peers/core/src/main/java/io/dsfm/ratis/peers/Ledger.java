@@ -58,6 +58,11 @@ final class Ledger {
         return acknowledged.sum();
     }
 
+    /** The highest count in any answer so far. */
+    long highestCount() {
+        return highestCount.get();
+    }
+
     long unknown() {
         return unknown.sum();
     }

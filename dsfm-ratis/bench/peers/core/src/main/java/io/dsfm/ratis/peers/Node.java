@@ -1,6 +1,8 @@
 package io.dsfm.ratis.peers;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A node of a cluster, numbered from 0. */
 public record Node(Cluster cluster, int index) {
@@ -24,6 +26,17 @@ public record Node(Cluster cluster, int index) {
 
     Path temporaryDirectory() {
         return cluster.disk().resolve("tmp" + index);
+    }
+
+    /** The JVM options that the benchmark gives to the servers of every system. */
+    public List<String> jvmOptions() {
+        List<String> options = new ArrayList<>(
+                List.of(System.getProperty("bench.server.flags", "").trim().split("\\s+", -1)));
+        options.removeIf(String::isEmpty);
+        options.add("-Djava.io.tmpdir=" + temporaryDirectory()); // A killed process leaves its files there.
+        options.add("-D" + CountingStateMachine.STATE_PROPERTY + "=" + CountingStateMachine.STATE_MEBIBYTES);
+        options.add(new GcLogs(cluster.sharedMemory()).jvmOption(this));
+        return options;
     }
 
     /** An in-memory directory for buffers shared between processes. */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class PeerBench {
     private static final List<Integer> WINDOWS = List.of(64, 256, 1024);
     private static final List<Integer> RATES = List.of(1_000, 5_000, 10_000, 20_000);
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
+    private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
 
@@ -39,39 +41,43 @@ public final class PeerBench {
     private final Map<String, Object> commonFields = new LinkedHashMap<>();
     private final Ledger ledger = new Ledger();
 
-    private PeerBench(SystemUnderTest system, Setup setup, boolean isQuick, ResultFile results, String run) {
+    private PeerBench(SystemUnderTest system, Setup setup, String mode, ResultFile results, String run) {
         this.system = system;
         this.setup = setup;
-        this.isQuick = isQuick;
+        this.isQuick = mode.equals("quick");
         this.results = results;
         commonFields.put("run", run);
         commonFields.put("peer", system.name());
         commonFields.put("setup", setup.name());
         commonFields.put("durability", setup.durability());
-        commonFields.put("mode", isQuick ? "quick" : "full");
+        commonFields.put("mode", mode);
         commonFields.put("java", Runtime.version().feature());
         commonFields.put("processors", Runtime.getRuntime().availableProcessors());
     }
 
     /**
-     * Runs the benchmark. Arguments: system, run id, results file, log directory, {@code quick} or {@code full}, seconds
-     * to wait for a quiet machine, and a regular expression that selects setups (may be empty).
+     * Runs the benchmark. Arguments: system, run id, results file, log directory, mode, seconds to wait for a quiet
+     * machine, and a regular expression that selects setups (may be empty). The mode is {@code quick}, {@code full},
+     * {@code operations} or {@code stalls}.
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         SystemUnderTest system = SystemUnderTest.named(args[0]);
         ResultFile results = new ResultFile(Path.of(args[2]));
         Path logs = Path.of(args[3], system.name());
-        boolean isQuick = args[4].equals("quick");
+        String mode = args[4];
         Pattern selected = Pattern.compile(args[6]);
-        Setup.Extent widest =
-                isQuick ? Setup.Extent.QUICK : args[6].isEmpty() ? Setup.Extent.FULL : Setup.Extent.ON_REQUEST;
+        Setup.Extent widest = mode.equals("quick")
+                ? Setup.Extent.QUICK
+                : args[6].isEmpty() ? Setup.Extent.FULL : Setup.Extent.ON_REQUEST;
         boolean hasFailed = false;
         for (Setup setup : system.setups()) {
-            if (selected.matcher(setup.name()).find() && setup.extent().compareTo(widest) <= 0) {
+            if (isPartOf(mode, setup)
+                    && selected.matcher(setup.name()).find()
+                    && setup.extent().compareTo(widest) <= 0) {
                 MachineUse.awaitQuiet(Integer.parseInt(args[5]));
-                PeerBench bench = new PeerBench(system, setup, isQuick, results, args[1]);
+                PeerBench bench = new PeerBench(system, setup, mode, results, args[1]);
                 try {
-                    bench.measure(logs.resolve(setup.name().replaceAll("\\W+", "-")));
+                    hasFailed |= !bench.measure(logs.resolve(setup.name().replaceAll("\\W+", "-")));
                 } catch (Exception e) {
                     hasFailed = true;
                     e.printStackTrace();
@@ -82,26 +88,57 @@ public final class PeerBench {
         System.exit(hasFailed ? 1 : 0); // some clients leave threads behind
     }
 
-    private void measure(Path logs) throws Exception {
+    private static boolean isPartOf(String mode, Setup setup) {
+        return switch (setup.kind()) {
+            case LOAD, FAILOVER -> mode.equals("quick") || mode.equals("full");
+            case OPERATIONS -> mode.equals("operations");
+            case STALLS -> mode.equals("stalls");
+        };
+    }
+
+    /** Returns whether the verdict is "ok". */
+    private boolean measure(Path logs) throws Exception {
         try (ServerCluster servers = ServerCluster.start(system, setup, logs);
                 ClusterClient client = system.connect(servers.cluster())) {
             Sender sender = () -> ledger.send(client);
             LoadGenerator generator = new LoadGenerator(sender, DRAIN_TIMEOUT, Long.MAX_VALUE, LoadClock.SYSTEM);
             awaitFirstResult(sender);
-            if (setup.kind() == Setup.Kind.LOAD) {
-                measureLoad(generator);
-            } else {
-                generator.closedLoop(64, seconds(2, 10));
-                measureFailovers(servers, client, sender);
+            List<String> problems = new ArrayList<>();
+            switch (setup.kind()) {
+                case LOAD -> measureLoad(generator);
+                case FAILOVER -> {
+                    generator.closedLoop(64, seconds(2, 10));
+                    measureFailovers(servers, client, sender);
+                }
+                case OPERATIONS, STALLS -> {
+                    fillState(generator);
+                    problems.addAll(new Drill(servers, client, ledger, this::record).run(servers.scenario()));
+                    ledger.drain(DRAIN_TIMEOUT);
+                }
             }
+            String check = ledger.verify(servers);
+            String verdict = problems.isEmpty() ? check : "results: " + check + "; " + String.join("; ", problems);
             record(
                     "verdict",
                     Map.of(
-                            "verdict", ledger.verify(servers),
-                            "acknowledged", ledger.acknowledged(),
-                            "unknownOutcomes", ledger.unknown(),
-                            "peakResidentMegabytes", servers.peakResidentBytes() >> 20));
+                            "verdict",
+                            verdict,
+                            "acknowledged",
+                            ledger.acknowledged(),
+                            "unknownOutcomes",
+                            ledger.unknown(),
+                            "peakResidentMegabytes",
+                            servers.peakResidentBytes() >> 20));
+            return verdict.equals("ok");
         }
+    }
+
+    private void fillState(LoadGenerator generator) throws Exception {
+        long requests = PagedTable.stepsToFill(CountingStateMachine.STATE_MEBIBYTES);
+        Drill.await("the state to grow", LEADER_TIMEOUT.multipliedBy(2), () -> {
+            generator.closedLoop(FILL_WINDOW, Duration.ofMillis(200));
+            return ledger.acknowledged() >= requests;
+        });
     }
 
     private void awaitFirstResult(Sender sender) throws InterruptedException, TimeoutException {
@@ -156,9 +193,9 @@ public final class PeerBench {
 
     private void measureFailovers(ServerCluster servers, ClusterClient client, Sender sender) throws Exception {
         try (FailoverLoad load = FailoverLoad.start(sender, FAILOVER_RATE, Integer.MAX_VALUE)) {
-            for (int kills = isQuick ? 1 : 5; kills > 0; kills--) {
+            for (int kills = Integer.getInteger("bench.kills", isQuick ? 1 : 5); kills > 0; kills--) {
                 TimeUnit.MILLISECONDS.sleep(1_500);
-                measureFailover(servers, awaitLeader(client), load);
+                measureFailover(servers, servers.cluster().nodes().get(awaitLeader(client)), load);
             }
             TimeUnit.MILLISECONDS.sleep(500);
         } catch (TimeoutException e) {
@@ -167,7 +204,7 @@ public final class PeerBench {
         ledger.drain(DRAIN_TIMEOUT);
     }
 
-    private static int awaitLeader(ClusterClient client) throws InterruptedException {
+    static int awaitLeader(ClusterClient client) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + LEADER_TIMEOUT.toNanos();
         while (System.nanoTime() - deadlineNanos < 0) {
             int leader = client.leader();
@@ -179,12 +216,15 @@ public final class PeerBench {
         throw new IllegalStateException("the client did not find the leader: timeout=" + LEADER_TIMEOUT);
     }
 
-    private void measureFailover(ServerCluster servers, int leader, FailoverLoad load) throws Exception {
+    private void measureFailover(ServerCluster servers, Node leader, FailoverLoad load) throws Exception {
         long unknownBefore = ledger.unknown();
         Duration failover = load.timeFailover(() -> servers.kill(leader), LEADER_TIMEOUT);
         TimeUnit.SECONDS.sleep(1);
         long restartNanos = System.nanoTime();
-        servers.restart(leader, ledger.acknowledged());
+        long acknowledged = ledger.acknowledged();
+        servers.launch(leader);
+        servers.awaitStarted(leader);
+        servers.awaitCount(leader, () -> acknowledged);
         record(
                 "failover-" + FAILOVER_RATE,
                 Map.of(

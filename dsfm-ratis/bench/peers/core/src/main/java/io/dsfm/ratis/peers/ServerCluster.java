@@ -10,29 +10,31 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
-/** The server processes of one setup. Closing it stops them and deletes their directories. */
-final class ServerCluster implements AutoCloseable {
+/** The server processes of one setup. Closing it kills them and deletes their directories. */
+public final class ServerCluster implements AutoCloseable {
 
     private static final int SIZE = 3;
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration STATE_TIMEOUT = Duration.ofSeconds(20);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(90);
+    private static final long POLL_MILLIS = 100;
 
-    private final SystemUnderTest system;
+    private final Operator operator;
     private final Cluster cluster;
     private final Path logs;
-    private final List<LineProcess> servers = new ArrayList<>();
+    /** The latest process of each node. */
+    private final Map<Node, LineProcess> servers = new ConcurrentHashMap<>();
+
     private final Thread cleanUpAtExit = new Thread(this::cleanUp);
 
     private ServerCluster(SystemUnderTest system, Cluster cluster, Path logs) {
-        this.system = system;
+        this.operator = system.operator(cluster);
         this.cluster = cluster;
         this.logs = logs;
         Runtime.getRuntime().addShutdownHook(cleanUpAtExit);
@@ -52,10 +54,10 @@ final class ServerCluster implements AutoCloseable {
         ServerCluster started = new ServerCluster(system, cluster, logs);
         try {
             for (Node node : cluster.nodes()) {
-                started.servers.add(started.launch(node));
+                started.launch(node);
             }
-            for (LineProcess server : started.servers) {
-                server.awaitLine(ServerMain.READY, START_TIMEOUT);
+            for (Node node : cluster.nodes()) {
+                started.awaitStarted(node);
             }
             return started;
         } catch (Exception e) {
@@ -64,54 +66,90 @@ final class ServerCluster implements AutoCloseable {
         }
     }
 
-    private LineProcess launch(Node node) throws IOException {
+    /** Starts the node's process, without waiting for it. */
+    public void launch(Node node) throws IOException {
         Files.createDirectories(node.directory());
         Files.createDirectories(node.sharedMemory());
         Files.createDirectories(node.temporaryDirectory());
         String name = "node" + node.index();
-        return LineProcess.start(name, new ProcessBuilder(system.serverCommand(node)), logs.resolve(name + ".log"));
+        servers.put(node, LineProcess.start(name, operator.process(node), logs.resolve(name + ".log")));
     }
 
-    Cluster cluster() {
+    public void awaitStarted(Node node) throws IOException, InterruptedException {
+        servers.get(node).awaitLine(operator.startedLine(node), Operator.TIMEOUT);
+    }
+
+    public Cluster cluster() {
         return cluster;
     }
 
-    void kill(int node) throws IOException, InterruptedException {
+    Scenario scenario() {
+        return operator.scenario();
+    }
+
+    GcLogs gcLogs() {
+        return new GcLogs(cluster.sharedMemory());
+    }
+
+    /** Sends SIGKILL, and waits until the process is gone. */
+    public void kill(Node node) throws IOException, InterruptedException {
         servers.get(node).kill();
     }
 
-    /** Restarts a killed node, and waits until it has applied {@code count} requests. */
-    void restart(int node, long count) throws Exception {
-        LineProcess server = launch(cluster.nodes().get(node));
-        servers.set(node, server);
-        server.awaitLine(ServerMain.READY, START_TIMEOUT);
-        long end = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
-        while (state(server).count() < count) {
-            if (System.nanoTime() > end) {
-                throw new IOException("a restarted node did not catch up: node=" + node + ", state=" + state(server)
-                        + ", expectedCount=" + count);
-            }
-            Thread.sleep(50);
+    /** Shuts the node down gracefully. */
+    public void stop(Node node) throws IOException, InterruptedException {
+        if (!operator.stop(node, servers.get(node))) {
+            throw new IOException("a node did not stop in time: node=" + node.index());
         }
     }
 
+    /** Makes those of the nodes that are running take a snapshot. */
+    void snapshot(List<Node> leaderLast) throws IOException, InterruptedException {
+        Map<Node, LineProcess> running = new LinkedHashMap<>();
+        for (Node node : leaderLast) {
+            if (isRunning(node)) {
+                running.put(node, servers.get(node));
+            }
+        }
+        operator.snapshot(running);
+    }
+
+    private boolean isRunning(Node node) {
+        return servers.get(node).process().isAlive();
+    }
+
+    /** Waits until the node has applied as many requests as {@code count} returned one poll earlier. */
+    void awaitCount(Node node, LongSupplier count) throws IOException, InterruptedException {
+        long deadlineNanos = System.nanoTime() + Operator.TIMEOUT.toNanos();
+        while (true) {
+            long expected = count.getAsLong();
+            Thread.sleep(POLL_MILLIS);
+            long applied = operator.state(node, servers.get(node)).count();
+            if (applied >= expected) {
+                return;
+            }
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new IOException("a node did not catch up: node=" + node.index() + ", count=" + applied
+                        + ", expectedCount=" + expected);
+            }
+        }
+    }
+
+    /** The state of every server, except those that were killed or stopped on purpose. */
     List<CountingStateMachine.State> states() throws Exception {
         List<CountingStateMachine.State> states = new ArrayList<>();
-        for (LineProcess server : servers) {
-            states.add(state(server));
+        for (Node node : cluster.nodes()) {
+            LineProcess server = servers.get(node);
+            if (!server.process().isExitExpected()) {
+                states.add(operator.state(node, server));
+            }
         }
         return states;
     }
 
-    private static CountingStateMachine.State state(LineProcess server) throws IOException, InterruptedException {
-        server.send("state");
-        String[] numbers = server.awaitLine(ServerMain.STATE, STATE_TIMEOUT).split(" ", -1);
-        return new CountingStateMachine.State(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
-    }
-
     /** The highest peak RSS of any server. */
     long peakResidentBytes() {
-        return servers.stream()
+        return servers.values().stream()
                 .mapToLong(server ->
                         ProcessUsage.peakResidentBytes(server.process().pid()))
                 .max()
@@ -119,18 +157,19 @@ final class ServerCluster implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException, InterruptedException {
-        for (LineProcess server : servers) {
-            server.stop(STOP_TIMEOUT);
-        }
+    public void close() {
+        operator.close();
         cleanUp();
         Runtime.getRuntime().removeShutdownHook(cleanUpAtExit);
     }
 
     private void cleanUp() {
         try {
-            for (LineProcess server : servers) {
+            for (LineProcess server : servers.values()) {
                 server.kill();
+            }
+            if (!servers.isEmpty()) {
+                gcLogs().copyTo(logs);
             }
             FileTree.delete(cluster.sharedMemory());
             FileTree.delete(cluster.disk());

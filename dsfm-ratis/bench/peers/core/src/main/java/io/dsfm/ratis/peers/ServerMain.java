@@ -12,23 +12,22 @@ import java.util.List;
  * The main class of a server process.
  *
  * <p>It prints {@code BENCH ready} once its node has started, possibly before there is a leader. It then answers each
- * {@code state} line on standard input with {@code BENCH state <count> <digest>} in decimal, and exits at the end of
- * the input. The benchmark ignores all other output.
+ * {@code state} line on standard input with {@code BENCH state <count> <digest>} in decimal, and each {@code snapshot} line with
+ * {@code BENCH snapshot ok} or an error. At the end of the input, it shuts down gracefully. The benchmark ignores all
+ * other output.
  */
 public final class ServerMain {
 
     static final String READY = "BENCH ready";
     static final String STATE = "BENCH state ";
+    static final String SNAPSHOT = "BENCH snapshot ";
 
     private ServerMain() {}
 
     static List<String> commandFor(Node node) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(Arrays.asList(
-                System.getProperty("bench.server.flags", "").trim().split("\\s+", -1)));
-        command.removeIf(String::isEmpty);
-        command.add("-Djava.io.tmpdir=" + node.temporaryDirectory()); // A killed process leaves its files there.
+        command.addAll(node.jvmOptions());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName()));
         command.add(Integer.toString(node.index()));
         command.addAll(node.cluster().toArguments());
@@ -53,9 +52,23 @@ public final class ServerMain {
             if (command.equals("state")) {
                 CountingStateMachine.State state = machine.state();
                 System.out.println(STATE + state.count() + " " + state.digest());
+            } else if (command.equals("snapshot")) {
+                System.out.println(SNAPSHOT + snapshot(server));
             }
         }
         server.close();
         System.exit(0);
+    }
+
+    private static String snapshot(AutoCloseable handle) {
+        if (!(handle instanceof Server server)) {
+            return "this system takes no snapshots";
+        }
+        try {
+            server.snapshot();
+            return "ok";
+        } catch (Exception e) {
+            return e.toString();
+        }
     }
 }

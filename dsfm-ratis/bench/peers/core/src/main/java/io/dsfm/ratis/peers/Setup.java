@@ -13,10 +13,16 @@ import java.util.Map;
  */
 public record Setup(String name, Kind kind, Extent extent, String durability, Map<String, String> options) {
 
-    /** Latency and throughput, or failover time. */
+    /** What a setup measures. */
     public enum Kind {
+        /** Latency and throughput. */
         LOAD,
-        FAILOVER
+        /** Failover time. */
+        FAILOVER,
+        /** The waits during the scenario that all systems share. Runs with {@code --operations}. */
+        OPERATIONS,
+        /** The waits during a scenario of the system's own. Runs with {@code --stalls}. */
+        STALLS
     }
 
     /** Included in all runs, in full runs only, or only if {@code --setups} selects it. */
@@ -32,6 +38,14 @@ public record Setup(String name, Kind kind, Extent extent, String durability, Ma
 
     public static Setup failover(String name, String durability, Map<String, String> options) {
         return new Setup(name, Kind.FAILOVER, Extent.FULL, durability, options);
+    }
+
+    public static Setup operations(String name, String durability, Map<String, String> options) {
+        return new Setup(name, Kind.OPERATIONS, Extent.FULL, durability, options);
+    }
+
+    public static Setup stalls(String name, String durability, Map<String, String> options) {
+        return new Setup(name, Kind.STALLS, Extent.FULL, durability, options);
     }
 
     public Setup in(Extent otherExtent) {

@@ -25,7 +25,7 @@ public final class Summary {
         this.rows = rows;
     }
 
-    /** Arguments: the results file, and optionally a run id. Without one, all full runs are included. */
+    /** Arguments: the results file, and optionally a run id. Without one, all but quick runs are included. */
     public static void main(String[] args) throws IOException {
         if (!Files.exists(Path.of(args[0]))) {
             System.err.println("no results: file=" + args[0]
@@ -35,13 +35,22 @@ public final class Summary {
         List<JsonNode> rows = new ResultFile(Path.of(args[0]))
                 .read().stream()
                         .filter(row -> args.length == 1
-                                ? row.path("mode").asText().equals("full")
+                                ? !row.path("mode").asText().equals("quick")
                                 : row.path("run").asText().equals(args[1]))
                         .toList();
         new Summary(rows).print();
     }
 
     private void print() {
+        if (rows.stream().anyMatch(row -> row.path("measurement").asText().equals("closed-1"))) {
+            printLoad();
+        }
+        printFailovers();
+        ScenarioTables.print(rows);
+        printVerdicts();
+    }
+
+    private void printLoad() {
         System.out.println("\n## Closed loop, 1 request in flight (microseconds)\n");
         table(
                 List.of("closed-1"),
@@ -87,7 +96,9 @@ public final class Summary {
                 rates,
                 columns(rates, "open-", "", List.of("/s")),
                 setup -> rates.stream().map(setup::openLoop).toList());
+    }
 
+    private void printFailovers() {
         for (String failover : measurements("failover-")) {
             System.out.println("\n## Failover under " + failover.substring("failover-".length()) + " requests/s:"
                     + " from kill -9 of the leader to the first result of a new request (milliseconds)\n");
@@ -99,7 +110,9 @@ public final class Summary {
                             setup.max(failover, "failoverMillis"), setup.runs(failover),
                             setup.median(failover, "unknownOutcomes"), setup.median(failover, "rejoinMillis")));
         }
+    }
 
+    private void printVerdicts() {
         System.out.println("\n## Verdicts, memory and background load\n");
         table(
                 List.of("verdict"),

@@ -6,7 +6,7 @@ import java.util.ServiceLoader;
 /**
  * A replicated state machine product to measure. Implementations are loaded with {@link ServiceLoader}.
  *
- * <p>The benchmark starts each server with {@link #serverCommand}, and calls {@link #connect} in its own process.
+ * <p>The benchmark starts each server through {@link #operator}, and calls {@link #connect} in its own process.
  */
 public interface SystemUnderTest {
 
@@ -30,9 +30,16 @@ public interface SystemUnderTest {
      *
      * @param machine the service to replicate: apply each committed request once, in log order, and return its output
      *     to the client
-     * @return a handle that stops the node
+     * @return a handle that stops the node; a {@link Server} if the system has an operations setup
      */
-    AutoCloseable startServer(Node node, CountingStateMachine machine) throws Exception;
+    default AutoCloseable startServer(Node node, CountingStateMachine machine) throws Exception {
+        throw new UnsupportedOperationException("a system must implement startServer or operator: name=" + name());
+    }
+
+    /** Operates the servers. Override this for a system that has its own server program. */
+    default Operator operator(Cluster cluster) {
+        return new ServerMainOperator(this);
+    }
 
     /** Connects a client. May block until the cluster has a leader. */
     ClusterClient connect(Cluster cluster) throws Exception;

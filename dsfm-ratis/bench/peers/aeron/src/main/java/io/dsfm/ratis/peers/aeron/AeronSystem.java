@@ -3,8 +3,10 @@ package io.dsfm.ratis.peers.aeron;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.client.AeronArchive;
+import io.aeron.cluster.ClusterTool;
 import io.aeron.cluster.ClusteredMediaDriver;
 import io.aeron.cluster.ConsensusModule;
+import io.aeron.cluster.service.Cluster.Role;
 import io.aeron.cluster.service.ClusteredServiceContainer;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.MinMulticastFlowControlSupplier;
@@ -13,6 +15,7 @@ import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.Node;
+import io.dsfm.ratis.peers.Server;
 import io.dsfm.ratis.peers.Setup;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
@@ -78,7 +81,10 @@ public final class AeronSystem implements SystemUnderTest {
                         .in(Extent.ON_REQUEST),
                 Setup.failover("heartbeat timeout 10 s (default)", "page cache (default)", Map.of()),
                 Setup.failover("heartbeat timeout 200 ms", "page cache (default)", TUNED_ELECTION)
-                        .in(Extent.QUICK));
+                        .in(Extent.QUICK),
+                Setup.operations("defaults", "page cache (default)", Map.of()),
+                Setup.operations("short timeouts", "page cache (default)", TUNED_ELECTION)
+                        .in(Extent.ON_REQUEST));
     }
 
     static Supplier<IdleStrategy> idleStrategy(Cluster cluster) {
@@ -176,10 +182,32 @@ public final class AeronSystem implements SystemUnderTest {
                 .archiveContext(archiveClient.clone())
                 .clusteredService(new CountingService(machine))
                 .idleStrategySupplier(idle));
-        return () -> {
+        return new RunningNode(clusteredDriver, container);
+    }
+
+    private record RunningNode(ClusteredMediaDriver driver, ClusteredServiceContainer container) implements Server {
+
+        /** Only the leader accepts the request. It goes into the log, so all nodes take the snapshot together. */
+        @Override
+        public void snapshot() throws IOException {
+            ConsensusModule.Context consensus = driver.consensusModule().context();
+            if (consensus.clusterNodeRoleCounter().get() == Role.LEADER.code()
+                    && !ClusterTool.snapshot(consensus.clusterDir(), System.err)) {
+                throw new IOException("ClusterTool took no snapshot; see the server's log");
+            }
+        }
+
+        /**
+         * Keeps the media driver running until it has sent the end of the log's stream. Followers that see it elect a
+         * new leader without waiting for the heartbeat timeout.
+         */
+        @Override
+        public void close() throws InterruptedException {
+            driver.consensusModule().close();
             container.close();
-            clusteredDriver.close();
-        };
+            TimeUnit.SECONDS.sleep(1);
+            driver.close();
+        }
     }
 
     private static long nanos(Cluster cluster, String millisOption, long otherwise) {

@@ -9,6 +9,10 @@ import io.aeron.cluster.service.Cluster;
 import io.aeron.cluster.service.ClusteredService;
 import io.aeron.logbuffer.Header;
 import io.dsfm.ratis.peers.CountingStateMachine;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -30,7 +34,11 @@ final class CountingService implements ClusteredService {
     public void onStart(Cluster cluster, @Nullable Image snapshot) {
         this.cluster = cluster;
         if (snapshot != null) {
-            throw new UnsupportedOperationException("the benchmark takes no snapshots");
+            try {
+                machine.restoreSnapshot(new DataInputStream(new SnapshotStreams.In(snapshot, cluster.idleStrategy())));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 
@@ -59,7 +67,12 @@ final class CountingService implements ClusteredService {
 
     @Override
     public void onTakeSnapshot(ExclusivePublication snapshotPublication) {
-        throw new UnsupportedOperationException("the benchmark takes no snapshots");
+        try {
+            machine.writeSnapshot(
+                    new DataOutputStream(new SnapshotStreams.Out(snapshotPublication, cluster.idleStrategy())));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

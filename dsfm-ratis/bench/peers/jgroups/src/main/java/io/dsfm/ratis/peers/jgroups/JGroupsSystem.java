@@ -4,6 +4,7 @@ import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.Node;
+import io.dsfm.ratis.peers.Server;
 import io.dsfm.ratis.peers.Setup;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
@@ -43,7 +44,8 @@ import org.jgroups.util.NameCache;
  * jgroups-raft over TCP. It has no external client, so each node runs a {@link FrontServer}.
  *
  * <p>Options: {@code fsync}; {@code verifySuspectMillis}, the time before a disconnected node is declared failed;
- * {@code resendMillis}, how long the leader must be idle before it resends entries to a follower.
+ * {@code resendMillis}, how long the leader must be idle before it resends entries to a follower;
+ * {@code maxLogMebibytes}, the log size that triggers a snapshot.
  */
 public final class JGroupsSystem implements SystemUnderTest {
 
@@ -53,6 +55,10 @@ public final class JGroupsSystem implements SystemUnderTest {
      * up under a steady load.
      */
     private static final Map<String, String> RESEND = Map.of("resendMillis", "1");
+    /** The default would write the whole state after every megabyte of log, instead of on the scenario's schedule. */
+    private static final Map<String, String> LARGE_STATE = Setup.merge(RESEND, Map.of("maxLogMebibytes", "1024"));
+
+    private static final Map<String, String> SHORT_TIMEOUT = Map.of("verifySuspectMillis", "150");
 
     @Override
     public String name() {
@@ -65,11 +71,11 @@ public final class JGroupsSystem implements SystemUnderTest {
                 Setup.load("file log", "page cache (default)", Map.of()).in(Extent.QUICK),
                 Setup.load("file log, fsync", "fsync", FSYNC),
                 Setup.failover("verify suspect 1000 ms (default)", "page cache (default)", RESEND),
-                Setup.failover(
-                                "verify suspect 150 ms",
-                                "page cache (default)",
-                                Setup.merge(RESEND, Map.of("verifySuspectMillis", "150")))
-                        .in(Extent.QUICK));
+                Setup.failover("verify suspect 150 ms", "page cache (default)", Setup.merge(RESEND, SHORT_TIMEOUT))
+                        .in(Extent.QUICK),
+                Setup.operations("defaults", "page cache (default)", LARGE_STATE),
+                Setup.operations("short timeouts", "page cache (default)", Setup.merge(LARGE_STATE, SHORT_TIMEOUT))
+                        .in(Extent.ON_REQUEST));
     }
 
     @Override
@@ -82,6 +88,10 @@ public final class JGroupsSystem implements SystemUnderTest {
                 .logDir(node.directory().toString())
                 .logUseFsync(cluster.option("fsync", false));
         raft.resendInterval(cluster.option("resendMillis", (int) raft.resendInterval()));
+        long maxLogMebibytes = cluster.option("maxLogMebibytes", 0);
+        if (maxLogMebibytes > 0) {
+            raft.maxLogSize(maxLogMebibytes << 20);
+        }
         TCP transport = new TCP();
         transport.setBindAddress(host).setBindPort(node.port(1)).setPortRange(0);
         VERIFY_SUSPECT2 verifySuspect = new VERIFY_SUSPECT2();
@@ -129,9 +139,18 @@ public final class JGroupsSystem implements SystemUnderTest {
                 return handle.setAsync(request, 0, request.length);
             }
         });
-        return () -> {
-            front.close();
-            channel.close();
+        return new Server() {
+            @Override
+            public void snapshot() throws Exception {
+                handle.snapshot();
+            }
+
+            /** Leaving the view starts an election at once. There is no leadership transfer. */
+            @Override
+            public void close() throws IOException {
+                front.close();
+                channel.close();
+            }
         };
     }
 
@@ -155,14 +174,12 @@ public final class JGroupsSystem implements SystemUnderTest {
 
         @Override
         public void readContentFrom(DataInput in) throws IOException {
-            byte[] state = new byte[CountingStateMachine.OUTPUT_LENGTH];
-            in.readFully(state);
-            machine.restore(CountingStateMachine.State.fromBytes(state));
+            machine.restoreSnapshot(in);
         }
 
         @Override
         public void writeContentTo(DataOutput out) throws IOException {
-            out.write(machine.state().toBytes());
+            machine.writeSnapshot(out);
         }
     }
 }

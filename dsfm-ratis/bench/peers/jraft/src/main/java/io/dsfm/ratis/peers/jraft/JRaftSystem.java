@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
@@ -15,16 +16,32 @@ import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
+import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.Node;
+import io.dsfm.ratis.peers.Server;
 import io.dsfm.ratis.peers.Setup;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SOFAJRaft, with its default transport (Bolt) and log (RocksDB).
@@ -34,6 +51,10 @@ import java.util.Map;
 public final class JRaftSystem implements SystemUnderTest {
 
     static final String GROUP = "bench-peers";
+
+    private static final String SNAPSHOT_FILE = "state";
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final long TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final Map<String, String> TUNED_ELECTION =
             Map.of("electionTimeoutMs", "150", "maxElectionDelayMs", "150");
@@ -50,7 +71,10 @@ public final class JRaftSystem implements SystemUnderTest {
                 Setup.load("no sync", "page cache", Map.of("sync", "false")),
                 Setup.failover("election 1000-2000 ms (default)", "fsync (default)", Map.of()),
                 Setup.failover("election 150-300 ms", "fsync (default)", TUNED_ELECTION)
-                        .in(Extent.QUICK));
+                        .in(Extent.QUICK),
+                Setup.operations("defaults", "fsync (default)", Map.of()),
+                Setup.operations("short timeouts", "fsync (default)", TUNED_ELECTION)
+                        .in(Extent.ON_REQUEST));
     }
 
     @Override
@@ -65,6 +89,7 @@ public final class JRaftSystem implements SystemUnderTest {
         options.setInitialConf(configuration(cluster));
         options.setLogUri(node.directory().resolve("log").toString());
         options.setRaftMetaUri(node.directory().resolve("meta").toString());
+        options.setSnapshotUri(node.directory().resolve("snapshots").toString());
         options.setFsm(new Machine(machine));
         options.setRaftOptions(raftOptions);
 
@@ -74,10 +99,38 @@ public final class JRaftSystem implements SystemUnderTest {
         RaftGroupService service = new RaftGroupService(GROUP, peerId(node), options, rpcServer);
         rpcServer.registerProcessor(new Processor(service));
         service.start();
-        return () -> {
+        return new RunningNode(service);
+    }
+
+    private record RunningNode(RaftGroupService service) implements Server {
+
+        @Override
+        public void snapshot() throws IOException {
+            CompletableFuture<Status> done = new CompletableFuture<>();
+            service.getRaftNode().snapshot(done::complete);
+            Status status = done.join();
+            if (!status.isOk()) {
+                throw new IOException(status.toString());
+            }
+        }
+
+        /** Transfers leadership first. */
+        @Override
+        public void close() throws InterruptedException {
+            var raft = service.getRaftNode();
+            if (raft.isLeader() && raft.transferLeadershipTo(PeerId.ANY_PEER).isOk()) {
+                long deadlineNanos = System.nanoTime() + TRANSFER_NANOS;
+                while (!isFollowing(raft.getLeaderId()) && System.nanoTime() - deadlineNanos < 0) {
+                    TimeUnit.MILLISECONDS.sleep(10);
+                }
+            }
             service.shutdown();
             service.join();
-        };
+        }
+
+        private boolean isFollowing(@Nullable PeerId leader) {
+            return leader != null && !leader.equals(service.getServerId());
+        }
     }
 
     @Override
@@ -112,6 +165,37 @@ public final class JRaftSystem implements SystemUnderTest {
                     reply.run(Status.OK());
                 }
                 entries.next();
+            }
+        }
+
+        /** Writes a copy-on-write view on another thread, so that entries are applied meanwhile. */
+        @Override
+        public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+            CountingStateMachine.View view = machine.freeze();
+            new Thread(() -> done.run(save(view, writer)), "snapshot writer").start();
+        }
+
+        private static Status save(CountingStateMachine.View view, SnapshotWriter writer) {
+            try (view;
+                    FileOutputStream file = new FileOutputStream(new File(writer.getPath(), SNAPSHOT_FILE))) {
+                DataOutputStream out = new DataOutputStream(new BufferedOutputStream(file, BUFFER_BYTES));
+                view.writeSnapshot(out);
+                out.flush();
+                file.getFD().sync(); // the log is truncated afterwards
+            } catch (IOException e) {
+                return new Status(RaftError.EIO, "%s", e);
+            }
+            return writer.addFile(SNAPSHOT_FILE) ? Status.OK() : new Status(RaftError.EIO, "cannot add the file");
+        }
+
+        @Override
+        public boolean onSnapshotLoad(SnapshotReader reader) {
+            try (InputStream file = Files.newInputStream(Path.of(reader.getPath(), SNAPSHOT_FILE))) {
+                machine.restoreSnapshot(new DataInputStream(new BufferedInputStream(file, BUFFER_BYTES)));
+                return true;
+            } catch (IOException e) {
+                e.printStackTrace();
+                return false;
             }
         }
     }

@@ -1,0 +1,220 @@
+package io.dsfm.ratis.peers;
+
+import io.dsfm.ratis.harness.load.FailoverLoad;
+import io.dsfm.ratis.harness.load.LoadClock;
+import io.dsfm.ratis.harness.load.StallRecorder;
+import io.dsfm.ratis.harness.load.StallRecorder.Period;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.HdrHistogram.Histogram;
+
+/**
+ * Runs a {@link Scenario} under an open-loop load, and records what clients saw during each event and between events.
+ *
+ * <p>Setup options: {@code rate} and {@code seconds}. The system properties {@code bench.rate} and
+ * {@code bench.seconds} override them.
+ *
+ * <p>Threading: one thread runs the events, while another sends the requests.
+ */
+public final class Drill {
+
+    /** The name of the periods between events. */
+    static final String NO_EVENT = "no event";
+
+    private static final Duration WARM_UP = Duration.ofSeconds(20);
+    /** An event includes this time after answers flow again, to catch its aftereffects. */
+    private static final Duration AFTERMATH = Duration.ofSeconds(2);
+    /** No event starts later than this after the planned end, so that a failing system cannot take forever. */
+    private static final Duration MAX_OVERRUN = Duration.ofMinutes(3);
+
+    private static final long POLL_MILLIS = 20;
+
+    /** What an event does. */
+    @FunctionalInterface
+    public interface Action {
+        void run() throws Exception;
+    }
+
+    /** Receives each measurement as soon as it is known. */
+    @FunctionalInterface
+    interface Results {
+        void record(String measurement, Map<String, ?> figures) throws IOException;
+    }
+
+    private final ServerCluster servers;
+    private final ClusterClient client;
+    private final Ledger ledger;
+    private final Results results;
+    private final int rate;
+    private final Duration duration;
+    private final Map<String, Object> notes = new HashMap<>();
+    private final List<String> problems = new ArrayList<>();
+    /** Replaced at the end of the warm-up. */
+    private volatile StallRecorder recorder = new StallRecorder(System.nanoTime());
+
+    Drill(ServerCluster servers, ClusterClient client, Ledger ledger, Results results) {
+        this.servers = servers;
+        this.client = client;
+        this.ledger = ledger;
+        this.results = results;
+        this.rate = Integer.getInteger("bench.rate", servers.cluster().option("rate", 5_000));
+        this.duration = Duration.ofSeconds(
+                Integer.getInteger("bench.seconds", servers.cluster().option("seconds", 300)));
+    }
+
+    /** Warms up and runs the scenario. Returns a description of each event that failed. */
+    List<String> run(Scenario scenario) throws Exception {
+        try (FailoverLoad load = FailoverLoad.start(
+                () -> ledger.send(client),
+                rate,
+                (dueNanos, nowNanos, isAnswered) -> recorder.record(dueNanos, nowNanos, isAnswered))) {
+            TimeUnit.NANOSECONDS.sleep(Math.min(WARM_UP.toNanos(), duration.toNanos() / 2));
+            awaitAnswers();
+            awaitAnswers(); // the first wait may have left a backlog of its own
+            MachineUse before = MachineUse.now();
+            recorder = new StallRecorder(System.nanoTime());
+            try {
+                scenario.run(this);
+            } catch (IOException | TimeoutException e) {
+                problems.add("the scenario was cut short: " + e.getMessage());
+            }
+            endIdlePeriod();
+            recordTotal(MachineUse.now().since(before));
+        }
+        return problems;
+    }
+
+    public ServerCluster servers() {
+        return servers;
+    }
+
+    /** Requests per second. */
+    public int rate() {
+        return rate;
+    }
+
+    /** The planned duration, without the warm-up. */
+    public Duration duration() {
+        return duration;
+    }
+
+    /** Lets the load run until this share of the planned duration has passed. */
+    public void idleUntil(double share) throws InterruptedException {
+        LoadClock.SYSTEM.awaitNanos(recorder.total().beginNanos() + (long) (share * duration.toNanos()));
+    }
+
+    /** Runs an event, waits until clients have recovered from it, and records it. Returns whether it succeeded. */
+    public boolean event(String name, Action action) throws IOException, InterruptedException, TimeoutException {
+        long elapsedNanos = System.nanoTime() - recorder.total().beginNanos();
+        if (elapsedNanos > duration.plus(MAX_OVERRUN).toNanos()) {
+            throw new TimeoutException("out of time before: " + name);
+        }
+        endIdlePeriod();
+        boolean isDone = false;
+        try {
+            action.run();
+            awaitAnswers();
+            TimeUnit.NANOSECONDS.sleep(AFTERMATH.toNanos());
+            awaitAnswers();
+            isDone = true;
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            notes.put("problem", String.valueOf(e.getMessage()));
+            problems.add(name + ": " + e.getMessage());
+        }
+        endPeriod(name);
+        return isDone;
+    }
+
+    /** Adds a figure to the current event. */
+    public void note(String name, double value) {
+        notes.put(name, value);
+    }
+
+    public Node leader() throws InterruptedException {
+        return servers.cluster().nodes().get(PeerBench.awaitLeader(client));
+    }
+
+    /** All nodes, the followers first. */
+    public List<Node> leaderLast() throws InterruptedException {
+        Node leader = leader();
+        List<Node> nodes = new ArrayList<>(servers.cluster().nodes());
+        nodes.remove(leader);
+        nodes.add(leader);
+        return nodes;
+    }
+
+    /** Makes all running servers take a snapshot. */
+    public void snapshot() throws IOException, InterruptedException {
+        servers.snapshot(leaderLast());
+    }
+
+    /** Waits until the node keeps up with the answers that the client receives. */
+    public void awaitCaughtUp(Node node) throws IOException, InterruptedException {
+        servers.awaitCount(node, ledger::highestCount);
+    }
+
+    /** Polls a condition until it holds. */
+    public static void await(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (!condition.call()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw new TimeoutException("timed out waiting for " + what + ": seconds=" + timeout.toSeconds());
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private void awaitAnswers() throws Exception {
+        long nowNanos = System.nanoTime();
+        await("answers", Operator.TIMEOUT, () -> recorder.hasAnsweredSince(nowNanos));
+    }
+
+    /** The moment between two consecutive events belongs to the second. */
+    private void endIdlePeriod() throws IOException {
+        if (System.nanoTime() - recorder.total().endNanos() > TimeUnit.SECONDS.toNanos(1)) {
+            endPeriod(NO_EVENT);
+        }
+    }
+
+    private void endPeriod(String name) throws IOException {
+        Period period = recorder.endPeriod(System.nanoTime());
+        Map<String, Object> figures = figures(period);
+        figures.put("event", name);
+        figures.put("atSeconds", (period.beginNanos() - recorder.total().beginNanos()) / 1e9);
+        figures.putAll(notes);
+        notes.clear();
+        results.record("event", figures);
+    }
+
+    private void recordTotal(Map<String, Double> machineUse) throws IOException {
+        recorder.endPeriod(System.nanoTime());
+        Histogram waits = recorder.waits();
+        Map<String, Object> figures = figures(recorder.total());
+        figures.putAll(machineUse);
+        figures.put("rate", rate);
+        figures.put("stateMebibytes", CountingStateMachine.STATE_MEBIBYTES);
+        figures.put("requests", waits.getTotalCount());
+        figures.put("p50Millis", waits.getValueAtPercentile(50) / 1e6);
+        figures.put("p99Millis", waits.getValueAtPercentile(99) / 1e6);
+        figures.put("p9999Millis", waits.getValueAtPercentile(99.99) / 1e6);
+        results.record("scenario", figures);
+    }
+
+    private Map<String, Object> figures(Period period) throws IOException {
+        return new HashMap<>(Map.of(
+                "seconds", (period.endNanos() - period.beginNanos()) / 1e9,
+                "maxMillis", period.longestWaitNanos() / 1e6,
+                "stalledMillis", period.stalledNanos() / 1e6,
+                "failures", period.failed(),
+                "gcMillis", servers.gcLogs().longestPauseMillis(period.beginNanos(), period.endNanos())));
+    }
+}

@@ -1,0 +1,104 @@
+package io.dsfm.ratis.peers.dsfm;
+
+import io.dsfm.ratis.peers.CountingStateMachine;
+import io.dsfm.ratis.peers.Drill;
+import io.dsfm.ratis.peers.Node;
+import io.dsfm.ratis.peers.Operator;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The scenarios that only DSFM goes through. They run their events back to back, with one pause for comparison. */
+record StallScenarios(DsfmOperator operator) {
+
+    static final String SNAPSHOTS = "snapshots";
+    static final String UPGRADE = "upgrade";
+    static final String STEADY = "steady";
+
+    /** The smallest threshold. For a large state, a node raises it to {@link #SNAPSHOT_INTERVAL_BYTES}. */
+    static final String FREQUENT_SNAPSHOTS = "snapshots: {every-bytes: 1MiB}";
+
+    private static final long SNAPSHOT_INTERVAL_BYTES = 16 << 20;
+    private static final long LAG_MILLIS = 100;
+    private static final int NEW_VERSION = 2;
+
+    /** Starts with a requested snapshot, which postpones the automatic one beyond the pause. */
+    void snapshots(Drill drill) throws Exception {
+        drill.event("requested snapshot", drill::snapshot);
+        List<Node> nodes = drill.servers().cluster().nodes();
+        long[] before = new long[nodes.size()];
+        for (Node node : nodes) {
+            before[node.index()] = operator.glance(node).getSnapshotIndex();
+        }
+        pause(drill);
+        Duration timeout = Operator.TIMEOUT.plusSeconds(
+                SNAPSHOT_INTERVAL_BYTES / CountingStateMachine.REQUEST_LENGTH / drill.rate());
+        drill.event("automatic snapshot", () -> {
+            for (Node node : nodes) {
+                Drill.await(
+                        "an automatic snapshot on " + DsfmSystem.id(node),
+                        timeout,
+                        () -> operator.glance(node).getSnapshotIndex() > before[node.index()]);
+            }
+        });
+        drill.event(
+                "follower kill", () -> drill.servers().kill(drill.leaderLast().get(0)));
+        drill.event("requested snapshot, one node down", drill::snapshot);
+    }
+
+    /** Installs a version that needs no conversion by a rolling restart, and activates it. One follower is killed. */
+    void upgrade(Drill drill) throws Exception {
+        pause(drill);
+        drill.event("requested snapshot", drill::snapshot);
+        operator.install(NEW_VERSION);
+        List<Node> nodes = drill.leaderLast();
+        for (Node node : nodes) {
+            boolean isKilled = node.equals(nodes.get(0));
+            String name = node.equals(drill.leader()) ? "restart of the leader" : "restart of a follower";
+            boolean isDone = drill.event(isKilled ? "kill and restart of a follower" : name, () -> {
+                if (isKilled) {
+                    drill.servers().kill(node);
+                } else {
+                    drill.servers().stop(node);
+                }
+                restart(drill, node);
+            });
+            if (!isDone) {
+                return;
+            }
+        }
+        pause(drill); // the restarted nodes are still compiling, so the comparison needs its own noise floor
+        drill.event("version flip", () -> operator.command("activate", List.of(Integer.toString(NEW_VERSION))));
+    }
+
+    private static void pause(Drill drill) throws InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(drill.duration().toNanos() / 4);
+    }
+
+    /** Notes the time from the launch until the node stores new entries, and until the node has executed the log. */
+    private void restart(Drill drill, Node node) throws Exception {
+        Node leader = drill.leader();
+        long launchNanos = System.nanoTime();
+        drill.servers().launch(node);
+        Drill.await("a node to count for the quorum", Operator.TIMEOUT, () -> keepsUpWith(leader, node));
+        drill.note("quorumSeconds", (System.nanoTime() - launchNanos) / 1e9);
+        drill.servers().awaitStarted(node);
+        drill.awaitCaughtUp(node);
+        drill.note("caughtUpSeconds", (System.nanoTime() - launchNanos) / 1e9);
+    }
+
+    /**
+     * Whether the node has the entries that were committed a moment ago. A follower's commit index never exceeds what
+     * it has fsynced.
+     */
+    private boolean keepsUpWith(Node leader, Node node) throws IOException, InterruptedException {
+        long committed = operator.glance(leader).getCommitIndex();
+        TimeUnit.MILLISECONDS.sleep(LAG_MILLIS);
+        try {
+            return operator.glance(node).getCommitIndex() >= committed;
+        } catch (IOException e) {
+            return false; // still starting
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.dsfm.ratis.peers.dsfm;
+
+import io.dsfm.ratis.peers.CountingStateMachine;
+import io.dsfm.ratis.peers.CountingStateMachine.State;
+import io.dsfm.statemachine.Digest64;
+import io.dsfm.statemachine.Freezable;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+
+/**
+ * The service with a large state, as a DSFM application.
+ *
+ * <p>A system property selects the specification version, and so stands in for installing a new jar. All versions have
+ * the same rules.
+ */
+public abstract sealed class TableProvider implements StateMachineProvider {
+
+    static final String APPLICATION = "bench-table";
+    static final String VERSION_PROPERTY = "bench.version";
+    static final String PLAIN = "plain";
+    static final String FROZEN = "frozen";
+
+    private TableProvider() {}
+
+    @Override
+    public final String application() {
+        return APPLICATION;
+    }
+
+    @Override
+    public final int specificationVersion() {
+        return Integer.getInteger(VERSION_PROPERTY, 1);
+    }
+
+    @Override
+    public final int minSpecificationVersion() {
+        return 1;
+    }
+
+    /** Implements only {@link StateMachine}, without any optional capability. */
+    public static final class Plain extends TableProvider {
+        /** For {@link java.util.ServiceLoader}. */
+        public Plain() {}
+
+        @Override
+        public String variant() {
+            return PLAIN;
+        }
+
+        @Override
+        public StateMachine create() {
+            return new Machine();
+        }
+    }
+
+    /** Also implements {@link Freezable}. */
+    public static final class Frozen extends TableProvider {
+        /** For {@link java.util.ServiceLoader}. */
+        public Frozen() {}
+
+        @Override
+        public String variant() {
+            return FROZEN;
+        }
+
+        @Override
+        public StateMachine create() {
+            return new FreezableMachine();
+        }
+    }
+
+    private static class Machine implements StateMachine {
+        final CountingStateMachine counter = new CountingStateMachine();
+
+        @Override
+        public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+            outputs.reply(counter.apply(input));
+        }
+
+        @Override
+        public byte[] query(ByteBuffer query) {
+            return counter.state().toBytes();
+        }
+
+        @Override
+        public void writeSnapshot(OutputStream out) throws IOException {
+            counter.writeSnapshot(new DataOutputStream(out));
+        }
+
+        @Override
+        public void restoreSnapshot(InputStream in) throws IOException {
+            counter.restoreSnapshot(new DataInputStream(in));
+        }
+
+        @Override
+        public long digest() {
+            State state = counter.state();
+            return Digest64.append(Digest64.mix(state.count()), state.digest());
+        }
+    }
+
+    private static final class FreezableMachine extends Machine implements Freezable {
+
+        @Override
+        public View freeze() {
+            CountingStateMachine.View frozen = counter.freeze();
+            return new View() {
+                @Override
+                public void writeSnapshot(OutputStream out) throws IOException {
+                    frozen.writeSnapshot(new DataOutputStream(out));
+                }
+
+                @Override
+                public void release() {
+                    frozen.close();
+                }
+            };
+        }
+    }
+}
