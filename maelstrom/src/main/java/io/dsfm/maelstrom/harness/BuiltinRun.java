@@ -6,6 +6,7 @@ import io.dsfm.maelstrom.check.HistoryEvent;
 import io.dsfm.maelstrom.check.Verdict;
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import io.dsfm.maelstrom.harness.fault.Nemesis;
+import io.dsfm.maelstrom.harness.fault.SnapshotFaults;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.NetworkCounts;
 import io.dsfm.maelstrom.harness.net.RpcClient;
@@ -67,6 +68,9 @@ public final class BuiltinRun {
         this.environment = new HashMap<>(environment);
         this.environment.put("DSFM_RELEASE", options.release());
         this.environment.put("DSFM_WORKLOAD", options.workload());
+        if (options.faults().contains(FaultKind.SNAPSHOT)) {
+            this.environment.putAll(SnapshotFaults.environment(options.seed()));
+        }
     }
 
     /**

@@ -6,9 +6,11 @@ import io.dsfm.maelstrom.harness.net.NetworkOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /**
- * Generates the tests of a campaign from its seed. Each test focuses on one group of faults. All nodes run at release
+ * Generates the tests of a campaign from its seed. Each test focuses on one group of faults, and has snapshots overlap them.
+ * All nodes run at release
  * level {@code committed}.
  *
  * <p>Threading: one thread at a time.
@@ -77,7 +79,8 @@ final class CampaignPlan {
                 settings.ratePerSecond(),
                 settings.timeLimit(),
                 NetworkOptions.PERFECT,
-                FAULTS.getOrDefault(group, List.of()),
+                Stream.concat(FAULTS.getOrDefault(group, List.of()).stream(), Stream.of(FaultKind.SNAPSHOT))
+                        .toList(),
                 settings.faultInterval(),
                 "committed",
                 seeds.nextInt(1_000_000_000),

@@ -140,7 +140,7 @@ public final class Harness implements Callable<Integer> {
             defaultValue = "none",
             description =
                     "comma-separated faults: partition, kill, power, pause, clock, restart-all, power-all, slow-link, flapping-link,"
-                            + " disk-full, disk-slow, disk-error, disk-lost, torn-write, bit-flip; or none"
+                            + " disk-full, disk-slow, disk-error, disk-lost, torn-write, bit-flip, snapshot; or none"
                             + " (default: ${DEFAULT-VALUE})")
     private String nemesis = "";
 

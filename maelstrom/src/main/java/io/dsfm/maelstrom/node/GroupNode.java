@@ -1,9 +1,7 @@
 package io.dsfm.maelstrom.node;
 
 import io.dsfm.maelstrom.protocol.Message;
-import io.dsfm.maelstrom.workload.hash.HashProvider;
 import io.dsfm.maelstrom.workload.store.StoreApplication;
-import io.dsfm.maelstrom.workload.tree.TreeProvider;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.HostPort;
@@ -68,7 +66,7 @@ final class GroupNode implements AutoCloseable {
         rpc = new PeerRpc(self, others, run, options.hold(), new Router(), out);
         network = new MaelstromNetwork(self, rpc, options.answer());
         tunnels = new Tunnels(transport, new HostPort(self, CLIENT_PORT), run, rpc);
-        StateMachineCatalog catalog = new StateMachineCatalog(List.of(new TreeProvider(), new HashProvider()));
+        StateMachineCatalog catalog = new StateMachineCatalog(options.providers());
         try {
             node = DsfmNode.start(
                     config(self, members, directory, options),
@@ -120,7 +118,7 @@ final class GroupNode implements AutoCloseable {
                         options.snapshotEntries(),
                         NodeConfig.Snapshots.DEFAULT.everyBytes(),
                         NodeConfig.Snapshots.DEFAULT.kept(),
-                        NodeConfig.Snapshots.DEFAULT.segmentBytes()),
+                        options.segmentBytes()),
                 NodeConfig.SessionLimits.DEFAULT);
     }
 
@@ -149,6 +147,10 @@ final class GroupNode implements AutoCloseable {
     /** Whether this node considers itself eligible for election. */
     boolean isFitToLead() {
         return node.isFitToLead();
+    }
+
+    CompletableFuture<Long> snapshot() {
+        return node.snapshot();
     }
 
     void awaitTermination() throws InterruptedException, NodeFailedException {

@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
  * The program that Maelstrom starts for each node. It reads messages from standard input, starts a DSFM node on
  * {@code init}, and exits when the input closes. {@link NodeOptions} lists its settings.
  *
- * <p>It accepts two requests beyond Maelstrom's. {@code dsfm_clock_jump} skews the node's clock by
+ * <p>It accepts three requests beyond Maelstrom's. {@code dsfm_clock_jump} skews the node's clock by
  * {@code offset_millis}. {@code dsfm_status} reports in {@code fit} whether the node is eligible to lead.
+ * {@code dsfm_snapshot} starts a snapshot.
  *
  * <p>Threading: the main thread reads the input.
  *
@@ -35,6 +36,7 @@ public final class MaelstromNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MaelstromNode.class);
     private static final String CLOCK_JUMP = "dsfm_clock_jump";
     private static final String STATUS = "dsfm_status";
+    private static final String SNAPSHOT = "dsfm_snapshot";
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 2;
     /** The timeout for a graceful shutdown. */
@@ -101,6 +103,8 @@ public final class MaelstromNode implements AutoCloseable {
                     type);
         } else if (type.equals(CLOCK_JUMP)) {
             onClockJump(started, message);
+        } else if (type.equals(SNAPSHOT)) {
+            onSnapshot(started, message);
         } else if (type.equals(STATUS)) {
             reply(message, Message.newBody(STATUS + "_ok").put("fit", started.isFitToLead()));
         } else {
@@ -161,6 +165,18 @@ public final class MaelstromNode implements AutoCloseable {
         started.setClock(millis);
         LOG.info("clock offset changed: offsetMillis={}", millis);
         reply(message, Message.newBody(CLOCK_JUMP + "_ok"));
+    }
+
+    /** Replies at once, and only logs the outcome. */
+    private void onSnapshot(GroupNode started, Message message) {
+        var unused = started.snapshot().whenComplete((index, failure) -> {
+            if (failure == null) {
+                LOG.info("requested snapshot taken: index={}", index);
+            } else {
+                LOG.info("requested snapshot not taken: {}", failure.toString());
+            }
+        });
+        reply(message, Message.newBody(SNAPSHOT + "_ok"));
     }
 
     private void reply(Message message, ObjectNode body) {

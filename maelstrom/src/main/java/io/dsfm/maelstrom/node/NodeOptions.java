@@ -4,11 +4,13 @@ import io.dsfm.maelstrom.workload.WorkloadRouter;
 import io.dsfm.maelstrom.workload.hash.HashProvider;
 import io.dsfm.maelstrom.workload.tree.TreeProvider;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The node's settings. They come from environment variables, because Maelstrom passes no per-node configuration except
@@ -32,6 +34,8 @@ import java.util.Optional;
  *     otherwise.
  * @param snapshotEntries {@code DSFM_SNAPSHOT_ENTRIES}: entries between snapshots; 100 to 1,000,000,000; the default of
  *     1,000 makes short runs take snapshots
+ * @param snapshotDelay {@code DSFM_SNAPSHOT_DELAY_MS}: see {@link SlowSnapshots}; 0 (default) to 60,000
+ * @param segmentBytes {@code DSFM_SEGMENT_KIB}: the size of a log segment; 64 to 1,048,576, by default as in DSFM
  * @param clockOffsetMillis {@code DSFM_CLOCK_OFFSET_MILLIS}: the clock skew, at most a day; default 0
  */
 record NodeOptions(
@@ -46,6 +50,8 @@ record NodeOptions(
         Duration hold,
         Optional<Duration> deadline,
         long snapshotEntries,
+        Duration snapshotDelay,
+        int segmentBytes,
         long clockOffsetMillis) {
 
     private static final long DAY_MILLIS = 86_400_000;
@@ -85,7 +91,18 @@ record NodeOptions(
                         ? Optional.empty()
                         : Optional.of(Duration.ofMillis(reader.number("DSFM_DEADLINE_MS", 0, 10, 60_000))),
                 reader.number("DSFM_SNAPSHOT_ENTRIES", 1_000, 100, 1_000_000_000),
+                Duration.ofMillis(reader.number("DSFM_SNAPSHOT_DELAY_MS", 0, 0, 60_000)),
+                (int) reader.number("DSFM_SEGMENT_KIB", NodeConfig.Snapshots.DEFAULT.segmentBytes() >> 10, 64, 1 << 20)
+                        << 10,
                 reader.number("DSFM_CLOCK_OFFSET_MILLIS", 0, -DAY_MILLIS, DAY_MILLIS));
+    }
+
+    /** The providers of both variants. */
+    List<StateMachineProvider> providers() {
+        return Stream.of(new TreeProvider(), new HashProvider())
+                .<StateMachineProvider>map(
+                        provider -> snapshotDelay.isZero() ? provider : new SlowSnapshots(provider, snapshotDelay))
+                .toList();
     }
 
     /** The variants that the node at this position in {@code node_ids} runs. */

@@ -21,8 +21,8 @@ record FaultWindow(String kind, String detail, long fromNanos, long toNanos) {
     private static final String START = "start-";
     private static final String STOP = "stop-";
 
-    /** Events that add detail to an active fault. */
-    private static final Set<String> REMARKS = Set.of("dropped", "flipped", "refused");
+    /** Events that add detail to an active fault, or have no duration. */
+    private static final Set<String> REMARKS = Set.of("dropped", "flipped", "refused", "snapshot");
 
     /** Returns all fault windows of a history, by start time. */
     static List<FaultWindow> of(List<HistoryEvent> history) {

@@ -68,7 +68,7 @@ final class RealGroupIT {
         try {
             List<Future<RunResult>> runs = new ArrayList<>();
             for (Case each : List.of(
-                    new Case("txn-list-append", "covered", 3, 20, "power,pause", exponential(5), 12),
+                    new Case("txn-list-append", "covered", 3, 20, "power,pause,snapshot", exponential(5), 12),
                     new Case("lin-kv", "local", 3, 12, "partition", uniform(5), 17),
                     new Case("txn-rw-register", "covered", 5, 12, "partition,clock", uniform(5), 15))) {
                 runs.add(lanes.submit(() -> run(each)));

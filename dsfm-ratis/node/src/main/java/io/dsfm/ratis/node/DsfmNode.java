@@ -236,6 +236,11 @@ public final class DsfmNode implements AutoCloseable {
         return parts.peers.isFitToLead();
     }
 
+    /** Takes a snapshot, as {@code dsfm snapshot} does. Completes with its index. */
+    public CompletableFuture<Long> snapshot() {
+        return parts.snapshots.take().thenApply(taken -> taken.stored().index());
+    }
+
     /**
      * Shuts down gracefully, in bounded time: transfers leadership if this node has it, and finishes work in progress.
      */

@@ -36,7 +36,9 @@ public enum FaultKind {
     /** A power cut during a slow fsync, which leaves a random subset of the unsynced sectors. */
     TORN_WRITE(Group.DISKS, true),
     /** SIGKILL to one node, then a bit flip in one of its files. */
-    BIT_FLIP(Group.DISKS, false);
+    BIT_FLIP(Group.DISKS, false),
+    /** Frequent and slow snapshots, and slow restores. They overlap all other faults of the test. */
+    SNAPSHOT(Group.PROCESSES, false);
 
     /** The component that a fault affects. */
     public enum Group {

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Alternates between injecting a fault and healing it, until stopped. Only one fault is active at a time, so a quorum
- * stays available unless the fault targets all nodes.
+ * stays available unless the fault targets all nodes. Snapshots are the exception: they overlap other faults.
  *
  * <p>Threading: one thread calls {@link #run}; any thread may call {@link #stop}.
  */
@@ -25,6 +25,7 @@ public final class Nemesis {
     private final ProcessFaults processes;
     private final LinkFaults links;
     private final DiskFaults disks;
+    private final SnapshotFaults snapshots;
     private final List<FaultKind> kinds;
     private final long intervalNanos;
     private final Random random;
@@ -50,6 +51,7 @@ public final class Nemesis {
         this.processes = new ProcessFaults(cluster, targets, listener);
         this.links = new LinkFaults(network, targets, listener);
         this.disks = new DiskFaults(cluster, targets, listener);
+        this.snapshots = new SnapshotFaults(cluster, targets, listener);
         this.kinds = kinds.stream()
                 .filter(kind -> kind.group() != FaultKind.Group.LINKS || links.arePossible())
                 .toList();
@@ -62,12 +64,20 @@ public final class Nemesis {
         ShuffledCycle<FaultKind> order = new ShuffledCycle<>(kinds, random); // so that even a short run sees every kind
         while (!kinds.isEmpty() && !awaitStop()) {
             FaultKind kind = order.draw();
+            overlapWithSnapshot();
             Healer healer = inject(kind);
             counts.merge(kind, 1, Integer::sum);
             if (kind != FaultKind.RESTART_ALL && kind != FaultKind.POWER_ALL) {
                 awaitStop();
+                overlapWithSnapshot();
             }
             healer.heal();
+        }
+    }
+
+    private void overlapWithSnapshot() throws InterruptedException {
+        if (kinds.contains(FaultKind.SNAPSHOT)) {
+            snapshots.overlap();
         }
     }
 
@@ -103,6 +113,7 @@ public final class Nemesis {
             case DISK_LOST -> disks.replace(targets.one());
             case TORN_WRITE -> disks.tear(targets.one());
             case BIT_FLIP -> disks.flipBit(targets.one());
+            case SNAPSHOT -> snapshots.requestEverywhere();
         };
     }
 }

@@ -48,10 +48,10 @@ public final class NodeCluster implements AutoCloseable {
     private final @Nullable Path agentJar;
 
     /**
-     * Sends clock jumps. Created on first use and kept open, so that the replies, which are ignored, have a
+     * Sends clock jumps and snapshot requests. Created on first use and kept open, so that the replies, which are ignored, have a
      * destination.
      */
-    private @Nullable RpcClient clocks;
+    private @Nullable RpcClient control;
 
     private int killed;
 
@@ -228,14 +228,19 @@ public final class NodeCluster implements AutoCloseable {
         synchronized (this) {
             clockOffsetsMillis.put(node, offsetMillis);
         }
-        clocks().tell(node, Message.newBody("dsfm_clock_jump").put("offset_millis", offsetMillis));
+        control().tell(node, Message.newBody("dsfm_clock_jump").put("offset_millis", offsetMillis));
     }
 
-    private synchronized RpcClient clocks() {
-        if (clocks == null) {
-            clocks = new RpcClient(network);
+    /** Asks the node for a snapshot, without waiting. A node that is down misses the request. */
+    public void requestSnapshot(String node) {
+        control().tell(node, Message.newBody("dsfm_snapshot"));
+    }
+
+    private synchronized RpcClient control() {
+        if (control == null) {
+            control = new RpcClient(network);
         }
-        return clocks;
+        return control;
     }
 
     private synchronized LineProcess process(String node) {
@@ -298,8 +303,8 @@ public final class NodeCluster implements AutoCloseable {
     public void close() throws IOException, InterruptedException {
         List<LineProcess> running;
         synchronized (this) {
-            if (clocks != null) {
-                clocks.close();
+            if (control != null) {
+                control.close();
             }
             running = new ArrayList<>(processes.values());
         }

@@ -6,9 +6,9 @@ import java.util.List;
 
 /**
  * A persistent append-only list. {@link #append} returns a longer list that shares the backing array while it has room.
- * This is safe because only the newest version is appended to, and a rollback discards all later versions.
+ * A slot is written only once: after a rollback, an append copies the array, because a frozen view may still use it.
  *
- * <p>Threading: the instance's thread.
+ * <p>Threading: the instance's thread appends. Any thread may read a version that was handed to it.
  */
 final class SharedList {
 
@@ -44,7 +44,11 @@ final class SharedList {
     }
 
     SharedList append(byte[] item) {
-        byte[][] room = length < items.length ? items : Arrays.copyOf(items, 2 * length);
+        byte[][] room = items;
+        if (length == items.length || items[length] != null) {
+            room = new byte[Math.max(INITIAL_CAPACITY, 2 * length)][];
+            System.arraycopy(items, 0, room, 0, length);
+        }
         room[length] = item;
         return new SharedList(room, length + 1, bytes + item.length + 4, StateDigest.chain(chain, item));
     }

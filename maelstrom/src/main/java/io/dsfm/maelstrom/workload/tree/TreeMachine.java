@@ -10,6 +10,7 @@ import io.dsfm.maelstrom.workload.store.SnapshotWriter;
 import io.dsfm.maelstrom.workload.store.Status;
 import io.dsfm.maelstrom.workload.store.Step;
 import io.dsfm.maelstrom.workload.store.StepCodec;
+import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariants: marks are sorted by point, newest first.
  */
-final class TreeMachine implements StateMachine, Revertible {
+final class TreeMachine implements StateMachine, Revertible, Freezable {
 
     private State state = State.EMPTY;
     private final Deque<Mark> marks = new ArrayDeque<>();
@@ -152,7 +153,17 @@ final class TreeMachine implements StateMachine, Revertible {
     }
 
     @Override
+    public View freeze() {
+        State frozen = state;
+        return out -> write(frozen, out);
+    }
+
+    @Override
     public void writeSnapshot(OutputStream out) throws IOException {
+        write(state, out);
+    }
+
+    private static void write(State state, OutputStream out) throws IOException {
         SnapshotWriter writer = new SnapshotWriter(out);
         writer.count(state.registers().size());
         state.registers().forEach(writer::register);

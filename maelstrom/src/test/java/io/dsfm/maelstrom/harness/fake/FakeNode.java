@@ -87,6 +87,9 @@ public final class FakeNode {
                 reply(source, body, Message.JSON.createObjectNode().put("type", "init_ok"));
             }
             case "dsfm_clock_jump" -> offsetMillis = body.get("offset_millis").asLong();
+            case "dsfm_snapshot" -> {
+                // The fake keeps its whole log.
+            }
             case "forward" -> {
                 ObjectNode answer = answer(
                         body.get("client").asText(),
