@@ -77,7 +77,6 @@ public final class Drill {
                 (dueNanos, nowNanos, isAnswered) -> recorder.record(dueNanos, nowNanos, isAnswered))) {
             TimeUnit.NANOSECONDS.sleep(Math.min(WARM_UP.toNanos(), duration.toNanos() / 2));
             awaitAnswers();
-            awaitAnswers(); // the first wait may have left a backlog of its own
             MachineUse before = MachineUse.now();
             recorder = new StallRecorder(System.nanoTime());
             try {
@@ -121,7 +120,7 @@ public final class Drill {
         try {
             action.run();
             awaitAnswers();
-            TimeUnit.NANOSECONDS.sleep(AFTERMATH.toNanos());
+            TimeUnit.NANOSECONDS.sleep(Math.min(AFTERMATH.toNanos(), duration.toNanos() / 10));
             awaitAnswers();
             isDone = true;
         } catch (InterruptedException e) {

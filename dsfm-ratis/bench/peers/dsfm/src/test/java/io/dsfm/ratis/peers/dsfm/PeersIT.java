@@ -8,13 +8,14 @@ import io.dsfm.ratis.peers.PeerBench;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs two short DSFM setups through the peer benchmark, and checks the verdicts. It asserts nothing about speed. */
+/** Runs three short DSFM setups through the peer benchmark, and checks the verdicts. It asserts nothing about speed. */
 final class PeersIT {
 
     private static final String SETUPS = "^local, 2 instances$|^failover, covered, 2 instances$";
@@ -27,7 +28,7 @@ final class PeersIT {
     void dsfmIsMeasuredAndPassesTheChecks() throws Exception {
         Path results = directory.resolve("results.jsonl");
 
-        assertThat(run(results)).as("%s", log()).isZero();
+        assertThat(run(results, "quick", SETUPS)).as("%s", log()).isZero();
 
         List<JsonNode> rows = rows(results);
         assertThat(rows)
@@ -39,16 +40,45 @@ final class PeersIT {
                 .contains("idle", "closed-1", "window-256", "open-1000", "failover-100");
     }
 
-    private int run(Path results) throws IOException, InterruptedException {
+    @Test
+    void dsfmGoesThroughTheOperationsScenario() throws Exception {
+        Path results = directory.resolve("results.jsonl");
+
+        int exitCode =
+                run(results, "operations", "", "-Dbench.state.mebibytes=4", "-Dbench.rate=100", "-Dbench.seconds=1");
+
+        assertThat(exitCode).as("%s", log()).isZero();
+        List<JsonNode> rows = rows(results);
+        assertThat(rows)
+                .extracting(row -> row.path("event").asText())
+                .contains("snapshot", "leader kill", "restart after the kill", "rolling restart");
+        assertThat(rows.get(rows.size() - 1).path("verdict").asText()).isEqualTo("ok");
+        assertThat(directory.resolve("logs/dsfm/defaults-committed/node0.log"))
+                .content()
+                .contains("snapshot restored");
+    }
+
+    /** Stands in for the real launcher, whose jars may not be packaged yet. */
+    private Path launcher(String java, String flags) throws IOException {
+        String script = "#!/bin/sh\nexec '" + java + "' " + flags + " $DSFM_JAVA_OPTS -cp '"
+                + System.getProperty("java.class.path") + "' io.dsfm.ratis.cli.Dsfm \"$@\"\n";
+        Path launcher = Files.writeString(directory.resolve("dsfm"), script);
+        return Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    private int run(Path results, String mode, String setups, String... properties)
+            throws IOException, InterruptedException {
         String flags = "--add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED"
                 + " --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/jdk.internal.misc=ALL-UNNAMED"
                 + " -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1";
         List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        command.add(java);
+        command.addAll(List.of(properties));
         command.addAll(List.of(flags.split(" ", -1)));
         command.addAll(List.of(
                 "-Dbench.failover.rate=100",
-                "-Dbench.server.flags=" + flags,
+                "-Dbench.launcher=" + launcher(java, flags),
                 "-Djava.io.tmpdir=" + directory,
                 "-cp",
                 System.getProperty("java.class.path"),
@@ -57,9 +87,9 @@ final class PeersIT {
                 "test",
                 results.toString(),
                 directory.resolve("logs").toString(),
-                "quick",
+                mode,
                 "0",
-                SETUPS));
+                setups));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile())

@@ -145,7 +145,7 @@ public final class JGroupsSystem implements SystemUnderTest {
                 handle.snapshot();
             }
 
-            /** Leaving the view starts an election at once. There is no leadership transfer. */
+            /** Leaving the view starts an election immediately. There is no leadership transfer. */
             @Override
             public void close() throws IOException {
                 front.close();
