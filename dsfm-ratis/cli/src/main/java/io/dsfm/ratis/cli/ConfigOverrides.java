@@ -56,7 +56,11 @@ final class ConfigOverrides {
             values.put(setting.substring(0, equals), setting.substring(equals + 1));
         }
         return NodeConfigReader.read(
-                file, new Overrides(((Dsfm) spec.root().userObject()).environment(), values, needsNode));
+                file,
+                new Overrides(
+                        ((Dsfm) spec.commandLine().getCommandSpec().root().userObject()).environment(),
+                        values,
+                        needsNode));
     }
 
     /** Reads the configuration of one node, or returns null if no file is given. */
