@@ -330,9 +330,9 @@ final class ArchitectureTest {
             .whereLayer("remote")
             .mayOnlyBeAccessedByLayers("node", "instance", "shadow")
             .whereLayer("results")
-            .mayOnlyBeAccessedByLayers("node", "release")
+            .mayOnlyBeAccessedByLayers("node", "coordination", "release")
             .whereLayer("snapshot")
-            .mayOnlyBeAccessedByLayers("node", "release", "instance", "shadow", "backup")
+            .mayOnlyBeAccessedByLayers("node", "coordination", "release", "instance", "shadow", "backup")
             .whereLayer("log")
             .mayOnlyBeAccessedByLayers(
                     "node",

@@ -29,8 +29,9 @@ public interface Freezable {
 
     /**
      * Freezes the current state. Results wait for this call, so its cost should not depend on the size of the state.
+     * DSFM also calls {@link StateMachine#digest} once per snapshot, so keep that incremental.
      *
-     * @return a view that later inputs, rollbacks and restores do not change
+     * @return a view that no later call changes, be it an input, a rollback, a restore or a version switch
      */
     View freeze();
 

@@ -90,10 +90,11 @@ public interface StateMachine {
 
     /**
      * Writes the whole state in the application's snapshot format. Equal states must produce equal bytes in every
-     * variant. DSFM saves sessions and timers separately.
+     * variant. DSFM saves sessions and timers separately. The instance executes nothing meanwhile, unless it is
+     * {@link Freezable}.
      *
      * @param out a buffered stream; do not close it
-     * @throws IOException only if {@code out} throws it
+     * @throws IOException only if {@code out} throws it, as it does when the disk is full or the snapshot is cancelled
      */
     void writeSnapshot(OutputStream out) throws IOException;
 

@@ -9,7 +9,8 @@
  * <p>To write an application, implement {@link io.dsfm.statemachine.StateMachine}, and register a
  * {@link io.dsfm.statemachine.StateMachineProvider} for it with {@link java.util.ServiceLoader}. One variant is enough;
  * a second one lets DSFM detect bugs that identical replicas would share. A variant that can roll back cheaply also
- * implements {@link io.dsfm.statemachine.Revertible}.
+ * implements {@link io.dsfm.statemachine.Revertible}, and one that can freeze a view of its state
+ * {@link io.dsfm.statemachine.Freezable}.
  *
  * <p>An input can fail in three ways:
  *

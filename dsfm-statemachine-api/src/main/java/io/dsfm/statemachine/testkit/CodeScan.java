@@ -1,5 +1,6 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.testkit.ClassFile.Method;
@@ -51,7 +52,7 @@ final class CodeScan {
         }
     }
 
-    private static final Set<String> ENTRY_NAMES = Stream.of(StateMachine.class, Revertible.class)
+    private static final Set<String> ENTRY_NAMES = Stream.of(StateMachine.class, Revertible.class, Freezable.class)
             .flatMap(type -> Arrays.stream(type.getMethods()))
             .map(java.lang.reflect.Method::getName)
             .collect(Collectors.toUnmodifiableSet());

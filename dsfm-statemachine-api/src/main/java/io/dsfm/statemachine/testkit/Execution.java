@@ -40,6 +40,7 @@ final class Execution {
     private final List<TestInstance> instances = new ArrayList<>();
 
     private final List<UndoTrack> tracks = new ArrayList<>();
+    private final List<FreezeTrack> freezes = new ArrayList<>();
     private final List<StateIndex> states = new ArrayList<>();
     private final List<TextRules> texts = new ArrayList<>();
     private final SnapshotExchange exchange;
@@ -67,6 +68,9 @@ final class Execution {
             if (extent != Extent.MACHINES) {
                 texts.add(new TextRules(instance, isExhaustive));
             }
+            if (instance.isFreezable()) {
+                freezes.add(new FreezeTrack(instance, isExhaustive));
+            }
             StateIndex seen = new StateIndex();
             states.add(seen);
             tracks.add(new UndoTrack(instance, log, isRejection, sampleBudget, seen));
@@ -89,6 +93,7 @@ final class Execution {
         } else {
             undo(step);
         }
+        freezes.forEach(FreezeTrack::onStep);
         return Digest64.append(stepDigest, originals.get(0).digest());
     }
 

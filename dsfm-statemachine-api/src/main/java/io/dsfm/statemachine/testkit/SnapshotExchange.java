@@ -48,10 +48,14 @@ final class SnapshotExchange {
             TestInstance instance = isUsed
                     ? used.get(i).toRestoreAgain(label)
                     : TestInstance.toRestore(variant, label, 8 * (variants.size() + i));
+            FreezeTrack.Frozen frozen = instance.isFreezable() ? FreezeTrack.Frozen.of(instance) : null;
             if (isUsed && instance.isRevertible()) {
                 restoreMarked(instance, snapshot);
             } else {
                 instance.restore(snapshot);
+            }
+            if (frozen != null) {
+                frozen.check("a restore");
             }
             requireSame(instances.get(i), snapshot, instance);
             restored.add(instance);

@@ -1,5 +1,6 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
@@ -174,24 +175,59 @@ final class TestInstance {
     }
 
     byte[] snapshot() {
+        return snapshotOf(machine::writeSnapshot);
+    }
+
+    byte[] snapshotOf(Freezable.View state) {
         SnapshotSink out = new SnapshotSink();
         try {
-            machine.writeSnapshot(out);
+            state.writeSnapshot(out);
         } catch (Throwable e) {
             throw threw(Mutation.NONE, e, "writing a snapshot");
         }
         if (out.isClosed) {
             throw new Mismatch(Check.SNAPSHOT, label, "'" + label + "' closed the snapshot stream", List.of());
         }
+        requireUnchanged("writing a snapshot");
+        return out.toByteArray();
+    }
+
+    boolean isFreezable() {
+        return machine instanceof Freezable;
+    }
+
+    Freezable.View freeze() {
+        Freezable.View frozen;
+        try {
+            frozen = ((Freezable) machine).freeze();
+        } catch (Throwable e) {
+            throw threw(Mutation.NONE, e, "freeze()");
+        }
+        if (frozen == null) {
+            throw Mismatch.exact(Check.SNAPSHOT, label, "'" + label + "' returned null from freeze()", List.of());
+        }
+        requireUnchanged("freezing a view");
+        return frozen;
+    }
+
+    void release(Freezable.View frozen) {
+        try {
+            frozen.release();
+        } catch (Throwable e) {
+            throw threw(Mutation.NONE, e, "releasing a view");
+        }
+        requireUnchanged("releasing a view");
+    }
+
+    private void requireUnchanged(String action) {
         long before = digest;
         if (readDigest() != before) {
             throw new Mismatch(
                     Check.SNAPSHOT,
                     label,
-                    "writing a snapshot changed the state of '" + label + "'",
+                    action + " changed the state of '" + label + "'",
                     List.of("digest before: " + hex(before), "digest after:  " + hex(digest)));
         }
-        return out.toByteArray();
     }
 
     /** Restores a snapshot from a stream with short reads. */

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Adds a node as a learner or observer.",
             "Start the node with 'dsfm node --join' first. The command returns once the node has replicated the log. A learner does not vote until 'dsfm member promote'.",
-            "For a large state, raise --deadline. The change continues even if the command times out."
+            "The command waits as long as the node makes progress. The change continues even if the command times out."
         })
 final class MemberAddCommand extends GroupCommand {
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
+import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -55,6 +56,9 @@ final class MemberChange {
             if (isAsDesired && !status.getVotersChanging()) {
                 return !isCertain;
             }
+            if (status != null) {
+                followCatchUp(status);
+            }
             if (!isAsDesired && request(leader.address())) {
                 return true;
             }
@@ -62,6 +66,17 @@ final class MemberChange {
                 throw failure(ExitCode.UNREACHABLE, "the change is still in progress: leader=" + leader.address());
             }
             Thread.sleep(GroupLeader.PAUSE_MILLIS);
+        }
+    }
+
+    /** Counts it as progress while a learner that is about to be promoted catches up. */
+    private void followCatchUp(Status leader) {
+        for (MemberStatus member : leader.getMembersList()) {
+            if (request.getAction() == MemberAction.PROMOTE_MEMBER
+                    && member.getNode().equals(request.getNode())
+                    && member.hasCatchUp()) {
+                group.progress().onReport(member.getNode(), member.getCatchUp());
+            }
         }
     }
 
@@ -93,7 +108,11 @@ final class MemberChange {
             throw failure(answer.exitCode(), "leader=" + leader + ", reason=" + reason);
         }
         if (GroupLeader.isOver(group)) {
-            throw failure(answer.exitCode(), "leader=" + leader + ", reason=" + reason);
+            String step = isCertain ? null : group.progress().lastActivity();
+            throw failure(
+                    isInProgress ? ExitCode.UNREACHABLE : answer.exitCode(),
+                    (step == null ? "" : "no progress while " + step + ", ") + "leader=" + leader + ", reason="
+                            + reason);
         }
         return false;
     }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.jar;
 
+import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 
 /** Wraps a state machine from a jar, so that every call runs with the jar's context class loader. */
 class JarMachine implements StateMachine {
@@ -20,11 +22,32 @@ class JarMachine implements StateMachine {
         this.contextLoader = contextLoader;
     }
 
-    /** Wraps {@code machine}. The wrapper is {@link Revertible} if the machine is. */
+    /** Wraps {@code machine}. The wrapper is {@link Revertible} and {@link Freezable} if the machine is. */
     static StateMachine of(StateMachine machine, ContextLoader contextLoader) {
-        return machine instanceof Revertible revertible
-                ? new RevertibleJarMachine(machine, revertible, contextLoader)
-                : new JarMachine(machine, contextLoader);
+        boolean isFreezable = machine instanceof Freezable;
+        if (machine instanceof Revertible revertible) {
+            return isFreezable
+                    ? new FreezableRevertibleJarMachine(machine, revertible, contextLoader)
+                    : new RevertibleJarMachine(machine, revertible, contextLoader);
+        }
+        return isFreezable ? new FreezableJarMachine(machine, contextLoader) : new JarMachine(machine, contextLoader);
+    }
+
+    /** Freezes a machine that is {@link Freezable}. */
+    final Freezable.View freezeMachine() {
+        Freezable.View view =
+                Objects.requireNonNull(contextLoader.call(((Freezable) machine)::freeze), "freeze() returned null");
+        return new Freezable.View() {
+            @Override
+            public void writeSnapshot(OutputStream out) throws IOException {
+                contextLoader.run(() -> view.writeSnapshot(out));
+            }
+
+            @Override
+            public void release() {
+                contextLoader.run(view::release);
+            }
+        };
     }
 
     @Override
@@ -72,7 +95,31 @@ class JarMachine implements StateMachine {
         return machine.getClass().getName();
     }
 
-    private static final class RevertibleJarMachine extends JarMachine implements Revertible {
+    private static final class FreezableJarMachine extends JarMachine implements Freezable {
+
+        FreezableJarMachine(StateMachine machine, ContextLoader contextLoader) {
+            super(machine, contextLoader);
+        }
+
+        @Override
+        public View freeze() {
+            return freezeMachine();
+        }
+    }
+
+    private static final class FreezableRevertibleJarMachine extends RevertibleJarMachine implements Freezable {
+
+        FreezableRevertibleJarMachine(StateMachine machine, Revertible revertible, ContextLoader contextLoader) {
+            super(machine, revertible, contextLoader);
+        }
+
+        @Override
+        public View freeze() {
+            return freezeMachine();
+        }
+    }
+
+    private static class RevertibleJarMachine extends JarMachine implements Revertible {
 
         private final Revertible revertible;
 

@@ -444,14 +444,19 @@ public final class Replica {
     /** Writes the whole replicated state. */
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
+        writePreamble(out);
+        slot.machine().writeSnapshot(out);
+        out.flush();
+    }
+
+    /** Writes the part of a snapshot that precedes the state machine's. */
+    void writePreamble(DataOutputStream out) throws IOException {
         (sessions.hasOwners() ? SnapshotFormat.WITH_OWNERS : SnapshotFormat.FIRST).writeTo(out);
         cursor.writeTo(out);
         out.writeLong(snapshotDigest());
         settings.writeTo(out);
         sessions.writeTo(out);
         timers.writeTo(out);
-        slot.machine().writeSnapshot(out);
-        out.flush();
     }
 
     /** Returns the digest that any variant must reproduce after restoring the snapshot. */

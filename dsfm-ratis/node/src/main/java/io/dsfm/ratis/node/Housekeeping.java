@@ -15,9 +15,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Periodic maintenance: rebuilds a quarantined instance once there is a snapshot from after its failure, publishes a
- * pending snapshot once it is committed, and transfers leadership if no instance is trusted. Also checks certificate
- * expiry once a day.
+ * Periodic maintenance: rebuilds a quarantined instance once there is a snapshot from after its failure, and
+ * transfers leadership if no instance is trusted. Also checks certificate expiry once a day.
  *
  * <p>Threading: one thread; nothing blocks.
  */
@@ -58,7 +57,6 @@ final class Housekeeping implements Runnable {
 
     @Override
     public void run() {
-        snapshots.publishIfCommitted();
         if (nanoClock.getAsLong() - dailyNanos >= DAY_NANOS) {
             dailyNanos += DAY_NANOS;
             daily.run();

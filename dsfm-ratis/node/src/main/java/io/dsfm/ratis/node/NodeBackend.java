@@ -28,8 +28,11 @@ import io.dsfm.ratis.node.shadow.Shadows;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Refusal;
@@ -67,6 +70,7 @@ final class NodeBackend implements NodeService {
     private final StatusReader statusReader;
     private final StreamAgent stream;
     private final PeerCoordinator peers;
+    private final LearnerProgress learners;
     private final BackupSender backups;
     private final Shadows shadows;
     private final LogCompatibility compatibility;
@@ -85,6 +89,7 @@ final class NodeBackend implements NodeService {
         this.leadership = parts.leadership;
         this.stream = execution.stream();
         this.peers = parts.peers;
+        this.learners = parts.learners;
         this.shadows = parts.shadows;
         this.statusReader = statusReader;
         this.backups = backups;
@@ -284,6 +289,21 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<Status> glance() {
         return statusReader.glance();
+    }
+
+    @Override
+    public CommandProgress progress(ClientFrame command) {
+        return switch (command.getKindCase()) {
+            case SNAPSHOT -> snapshots.progress();
+            case MEMBER ->
+                command.getMember().getAction() == MemberAction.ADD_MEMBER
+                        ? learners.of(command.getMember().getNode())
+                        : CommandProgress.newBuilder()
+                                .setActivity("waiting for the membership change to commit")
+                                .setRemaining(0)
+                                .build();
+            default -> NodeService.super.progress(command);
+        };
     }
 
     @Override

@@ -84,6 +84,7 @@ final class NodeParts {
     final StartupRestore restore;
     final VersionChange versions;
     final PeerCoordinator peers;
+    final LearnerProgress learners;
     final Leadership leadership;
     final LeaderChangeCounter leaderChanges = new LeaderChangeCounter();
     final InputPath inputPath;
@@ -147,8 +148,8 @@ final class NodeParts {
                 dataVersion,
                 index -> log.purge(execution.feed().pins().purgeableThrough(transfers.purgeableThrough(index))),
                 snapshotProblems,
-                Snapshots::sealInBackground);
-        versions = new VersionChange(execution, snapshots, dataVersion, members, directory);
+                () -> {});
+        versions = new VersionChange(execution, snapshots, dataVersion, directory);
 
         // Coordination with the other nodes
         peers = new PeerCoordinator(
@@ -165,9 +166,11 @@ final class NodeParts {
                 replicationDelay,
                 log,
                 execution,
+                snapshots,
                 fatal);
         leadership =
                 new Leadership(log, members, execution, rules, peers.followers(), peers.catchUp()::leaderId, lifecycle);
+        learners = new LearnerProgress(peers, transfers, execution);
 
         // Input
         ExecutionView view = ExecutionView.of(execution, level);
@@ -318,6 +321,7 @@ final class NodeParts {
     boolean close() {
         ports.close();
         try {
+            snapshots.close();
             shadows.stop();
             inputPath.stop();
             peers.stopTicking();

@@ -62,6 +62,7 @@ final class StatusReader {
     private final Readiness readiness;
     private final Rivals rivals;
     private final StopNotices stopNotices;
+    private final LearnerProgress learners;
     private final long startedNanos = System.nanoTime();
 
     StatusReader(NodeParts parts, IntSupplier connections, Supplier<ClientDenials> denials) {
@@ -75,6 +76,7 @@ final class StatusReader {
         this.join = parts.join;
         this.metrics = parts.metrics;
         this.changes = parts.peers.changes();
+        this.learners = parts.learners;
         this.digests = execution.instances().stream()
                 .map(instance -> new StatusDigest(instance, parts.digests))
                 .toList();
@@ -163,6 +165,11 @@ final class StatusReader {
                         .setAway(changes.isUnavailable(member.node()))
                         .setHttpAddress(Objects.toString(member.httpAddress(), "")))
                 .forEach(status::addMembers);
+        for (MemberStatus.Builder member : status.getMembersBuilderList()) {
+            if (log.isLeader() && !member.getVotes() && !member.getObserver()) {
+                member.setCatchUp(learners.of(member.getNode()));
+            }
+        }
         return status;
     }
 

@@ -6,7 +6,6 @@ import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.VersionTrial;
-import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.DataVersion;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Snapshots;
@@ -37,7 +36,6 @@ final class VersionChange implements Runnable {
     private final Execution execution;
     private final Snapshots snapshots;
     private final DataVersion stored;
-    private final Members members;
     private final Path directory;
     private volatile @Nullable VersionTrial trial;
     private volatile boolean isSnapshotRequested;
@@ -49,11 +47,10 @@ final class VersionChange implements Runnable {
      * @param stored the version of the node's data
      * @param directory the node's data directory
      */
-    VersionChange(Execution execution, Snapshots snapshots, DataVersion stored, Members members, Path directory) {
+    VersionChange(Execution execution, Snapshots snapshots, DataVersion stored, Path directory) {
         this.execution = execution;
         this.snapshots = snapshots;
         this.stored = stored;
-        this.members = members;
         this.directory = directory;
     }
 
@@ -215,7 +212,7 @@ final class VersionChange implements Runnable {
         boolean isDue = version() != stored.recordedVersion()
                 && execution.isFit()
                 && execution.mostAdvanced().progress().index() > 0
-                && !wouldResultsWait();
+                && !snapshots.mightDelayResults();
         if (isDue && !isSnapshotRequested && System.nanoTime() - snapshotRetryNanos >= 0) {
             isSnapshotRequested = true;
             snapshots.take().whenComplete((taken, failure) -> {
@@ -223,12 +220,5 @@ final class VersionChange implements Runnable {
                 isSnapshotRequested = false;
             });
         }
-    }
-
-    /** Whether a snapshot would delay results: the only trusted instance of the only voter would pause to write it. */
-    private boolean wouldResultsWait() {
-        return execution.release().isLeader()
-                && members.list().voters().size() == 1
-                && execution.instances().stream().filter(Instance::isTrusted).count() < 2;
     }
 }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peer;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
@@ -12,6 +13,11 @@ public interface PeerListener {
 
     /** Another node sent a {@link PeerMessage#PROGRESS} message. */
     void onProgress(String from, byte[] body);
+
+    /** Another node sent a {@link PeerMessage#PROGRESS} request with a body. Returns the reply. */
+    default CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+        return CompletableFuture.failedFuture(new PeerException("not a request: " + PeerMessage.PROGRESS));
+    }
 
     /**
      * A leader's entries are about to be appended.

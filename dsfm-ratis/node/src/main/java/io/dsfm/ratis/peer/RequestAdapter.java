@@ -108,7 +108,11 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 }
                 // Only the leader serves queries, so no node needs a read index. Answering would block this thread.
                 case READ_INDEX -> CompletableFuture.failedFuture(new PeerException("unsupported request: " + message));
-                case PROGRESS -> CompletableFuture.failedFuture(new PeerException("not a request: " + message));
+                // An empty request only probes the link.
+                case PROGRESS ->
+                    body.length == 0
+                            ? CompletableFuture.failedFuture(new PeerException("not a request: " + message))
+                            : listener.onRequest(from, body);
             };
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(

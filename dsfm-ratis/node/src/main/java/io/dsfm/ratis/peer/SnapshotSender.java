@@ -134,8 +134,11 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
     @Override
     public CompletableFuture<InstallSnapshotReplyProto> send(InstallSnapshotRequestProto chunk) {
         follower().updateLastRpcSendTime(false);
-        return rpc.installSnapshotAsync(
+        CompletableFuture<InstallSnapshotReplyProto> reply = rpc.installSnapshotAsync(
                 chunk.toBuilder().setLastRaftConfigurationLogEntryProto(members).build());
+        int sizeBytes = chunk.getSerializedSize();
+        CompletableFuture<Void> unused = reply.thenRun(() -> rpc.snapshots().onChunkSent(to, sizeBytes));
+        return reply;
     }
 
     @Override

@@ -25,8 +25,10 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -37,6 +39,7 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.SizeInBytes;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +50,22 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
     private final SnapshotStore store = new SnapshotStore(IDENTITY);
     /** Snapshots that are written, and wait until the test forces them to disk. */
     private final BlockingQueue<Runnable> seals = new LinkedBlockingQueue<>();
+    /** Plays the group's coordination, which lets the node pause whenever it asks. */
+    private final ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();
+
+    private Snapshots running;
+
+    @AfterEach
+    void stopSnapshots() {
+        ticks.shutdownNow();
+        running.close();
+    }
+
+    private void holdUntilReleased() {
+        Semaphore released = new Semaphore(0);
+        seals.add(released::release);
+        released.acquireUninterruptibly();
+    }
 
     @Test
     void aSnapshotOfTheStateBeforeIsNotPublishedWhenAnotherTakesItsPlace() throws Exception {
@@ -65,14 +84,14 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         submit(3, 282, 2);
         execution.onCommitted(new EntryId(3, 281));
         execution.onCommitted(new EntryId(3, 282));
-        awaitPublished(snapshots, taking);
+        awaitPublished(taking);
 
         assertThat(taking.join().stored().index()).isGreaterThanOrEqualTo(280);
     }
 
     @Test
     void resultsLeaveWhileASnapshotWaitsForTheDiskAndItHasNoNameUntilThen() throws Exception {
-        Snapshots snapshots = snapshots(seals::add);
+        Snapshots snapshots = snapshots(this::holdUntilReleased);
         openSession();
         awaitExecuted(1);
         CompletableFuture<Snapshots.Taken> taking = takeUntilWritten(snapshots);
@@ -80,19 +99,18 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         submit(1, 2, 1);
         execution.onCommitted(new EntryId(1, 2));
         eventually("a result leaves", () -> releasedSequence() == 1);
-        snapshots.publishIfCommitted();
         drainedTasks();
         assertThat(store.getSnapshotDir()).isEmptyDirectory();
 
         seals.remove().run();
-        awaitPublished(snapshots, taking);
+        awaitPublished(taking);
         assertThat(taking.join().stored().index()).isEqualTo(1);
         SnapshotFile.verify(taking.join().stored().file());
     }
 
     @Test
     void aSnapshotIsTakenAgainIfItsEntriesAreTruncatedWhileItWaitsForTheDisk() throws Exception {
-        Snapshots snapshots = snapshots(seals::add);
+        Snapshots snapshots = snapshots(this::holdUntilReleased);
         openSession();
         submit(1, 2, 1);
         awaitExecuted(2);
@@ -106,13 +124,13 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
 
         eventually("it is written again", () -> !seals.isEmpty());
         seals.remove().run();
-        awaitPublished(snapshots, taking);
+        awaitPublished(taking);
         assertThat(taking.join().stored().term()).isEqualTo(2);
     }
 
     @Test
     void aSnapshotIsTakenAgainIfItsInstanceIsRebuiltWhileItWaitsForTheDisk() throws Exception {
-        Snapshots snapshots = snapshots(seals::add);
+        Snapshots snapshots = snapshots(this::holdUntilReleased);
         openSession();
         awaitExecuted(1);
         CompletableFuture<Snapshots.Taken> taking = takeUntilWritten(snapshots);
@@ -126,12 +144,12 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         eventually("it is written again", () -> !seals.isEmpty());
         assertThat(store.getSnapshotDir()).isEmptyDirectory();
         seals.remove().run();
-        awaitPublished(snapshots, taking);
+        awaitPublished(taking);
     }
 
     @Test
     void aSnapshotThatCannotBeForcedFailsAndTheNextOneIsTaken() throws Exception {
-        Snapshots snapshots = snapshots(seals::add);
+        Snapshots snapshots = snapshots(this::holdUntilReleased);
         openSession();
         awaitExecuted(1);
         CompletableFuture<Snapshots.Taken> failing = takeUntilWritten(snapshots);
@@ -143,7 +161,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         assertThatThrownBy(failing::join).hasCauseInstanceOf(IOException.class);
         CompletableFuture<Snapshots.Taken> next = takeUntilWritten(snapshots);
         seals.remove().run();
-        awaitPublished(snapshots, next);
+        awaitPublished(next);
         assertThat(next.join().stored().index()).isEqualTo(1);
     }
 
@@ -161,14 +179,14 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         CompletableFuture<Snapshots.Taken> taking = snapshots.take();
         isBusy.countDown();
         execution.onCommitted(new EntryId(2, 2));
-        awaitPublished(snapshots, taking);
+        awaitPublished(taking);
         eventually(
                 "it has returned, and executed the other",
                 () -> instance.progress().term() == 2);
 
         // While it returned there may have been nothing to take one of.
         CompletableFuture<Snapshots.Taken> taken = taking.isCompletedExceptionally() ? snapshots.take() : taking;
-        awaitPublished(snapshots, taken);
+        awaitPublished(taken);
         assertThat(taken.join().stored().term()).isEqualTo(2);
     }
 
@@ -274,18 +292,15 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         return taking;
     }
 
-    private static void awaitPublished(Snapshots snapshots, CompletableFuture<Snapshots.Taken> taking) {
-        eventually("the snapshot is taken", () -> {
-            snapshots.publishIfCommitted();
-            return taking.isDone();
-        });
+    private static void awaitPublished(CompletableFuture<Snapshots.Taken> taking) {
+        eventually("the snapshot is taken", taking::isDone);
     }
 
     private Snapshots snapshots() throws IOException {
-        return snapshots(Runnable::run);
+        return snapshots(() -> {});
     }
 
-    private Snapshots snapshots(Executor sealing) throws IOException {
+    private Snapshots snapshots(Runnable beforeSeal) throws IOException {
         execution.stream().start();
         store.init(RaftStorage.newBuilder()
                 .setDirectory(directory.resolve("raft").toFile())
@@ -293,13 +308,24 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
                 .setOption(RaftStorage.StartupOption.FORMAT)
                 .setStorageFreeSpaceMin(SizeInBytes.valueOf("1MB"))
                 .build());
-        return new Snapshots(
+        running = new Snapshots(
                 NodeConfig.Snapshots.DEFAULT,
                 store,
                 execution,
                 new DataVersion(store, directory, 1),
                 purged -> {},
                 new SnapshotProblems(),
-                sealing);
+                beforeSeal);
+        var unused = ticks.scheduleWithFixedDelay(
+                () -> {
+                    running.tick();
+                    if (running.waitingIndex() != Snapshots.NONE) {
+                        running.pause(0, false);
+                    }
+                },
+                0,
+                1,
+                TimeUnit.MILLISECONDS);
+        return running;
     }
 }

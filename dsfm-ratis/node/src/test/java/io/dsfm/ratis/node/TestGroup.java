@@ -64,6 +64,7 @@ final class TestGroup implements AutoCloseable {
     private Arbitration arbiter = Arbitration.DEFAULT;
     private @Nullable Function<String, NodeConfig.@Nullable Tls> tls;
     private UnaryOperator<NodeConfig> configure = UnaryOperator.identity();
+    private StateMachineCatalog catalog = LedgerMachine.catalog();
     private long nextClientId = 1;
 
     TestGroup(Path directory, String... variantsOfNodes) {
@@ -127,6 +128,11 @@ final class TestGroup implements AutoCloseable {
                                         "127.0.0.1", proxies.get(member.node()).port()),
                                 member.clientAddress()))
                 .toList();
+    }
+
+    TestGroup with(StateMachineCatalog providers) {
+        catalog = providers;
+        return this;
     }
 
     TestGroup with(Limits bounds) {
@@ -203,7 +209,7 @@ final class TestGroup implements AutoCloseable {
     DsfmNode start(String node, NodeConfig config) throws Exception {
         DsfmNode started = DsfmNode.start(
                 config,
-                LedgerMachine.catalog(),
+                catalog,
                 partition.around(
                         node,
                         Surroundings.ofSockets(config, MembersDigest.of(members))
@@ -251,8 +257,8 @@ final class TestGroup implements AutoCloseable {
     DsfmNode joinAgain(String node) throws Exception {
         NodeConfig config = config(node);
         Surroundings surroundings = Surroundings.ofSockets(config);
-        DsfmNode started = DsfmNode.join(
-                config, LedgerMachine.catalog(), surroundings.with(partition.around(node, surroundings.network())));
+        DsfmNode started =
+                DsfmNode.join(config, catalog, surroundings.with(partition.around(node, surroundings.network())));
         nodes.put(node, started);
         return started;
     }

@@ -27,6 +27,7 @@ import io.dsfm.ratis.node.membership.MembershipVersion;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.peer.AppendGate;
 import io.dsfm.ratis.peer.ElectionGuard;
 import io.dsfm.ratis.peer.GroupTime;
@@ -49,8 +50,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -111,6 +115,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     private final StalenessProtocol staleness;
     private final CatchUpProtocol catchUp;
     private final Rivals rivals;
+    private final SnapshotProtocol snapshotPolls;
 
     private volatile @Nullable Future<?> ticking;
     private volatile int ticks;
@@ -139,6 +144,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
             ReplicationDelay replicationDelay,
             RatisLog log,
             Execution execution,
+            Snapshots snapshots,
             Fatal fatal) {
         this.self = config.self();
         this.lifecycle = lifecycle;
@@ -179,6 +185,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         catchUp = new CatchUpProtocol(
                 sender, log, execution, lease, config.timeouts().electionMax());
         rivals = new Rivals(config, directory, members::contains, () -> catchUp.leaderId() != null, fatal);
+        snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
         if (join.isParticipating()) {
             appendGate.open();
         }
@@ -241,6 +248,11 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         return staleness.asOfNanos();
     }
 
+    /** On the leader, returns the last index that a member, or a node that is being added, has executed; or 0. */
+    public long executedIndex(String node) {
+        return snapshotPolls.executedIndex(node);
+    }
+
     /** Returns the length of the current or most recent period without a leader. */
     public long leaderlessMillis() {
         return leaderlessMillis;
@@ -273,6 +285,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
+        snapshotPolls.close();
         guard.close();
     }
 
@@ -348,6 +361,11 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         }
     }
 
+    @Override
+    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+        return snapshotPolls.onRequest(from, body);
+    }
+
     private boolean hasLease() {
         return lease.isHeld(System.nanoTime(), leaseNanos);
     }
@@ -406,6 +424,9 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         }
 
         followers.onTick(execution.release().released().index());
+        Set<String> others = new LinkedHashSet<>(sender.others());
+        changes.adding().ifPresent(others::add);
+        snapshotPolls.tick(sender.leaderTerm(), others, members.voters()); // first, since a turn changes the successor
         progress.announceSuccessor(members.voters(), isSlowTick);
         if (!progress.isAcknowledging()) {
             progress.reportExecuted(tick / SLOW_TICKS); // no result waits for these reports, so ticks suffice
@@ -510,6 +531,9 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
 
     @Override
     public void onGone(String node) {
+        if (node.equals(log.leaderId())) {
+            snapshotPolls.onLeaderLost();
+        }
         failover.onGone(node);
     }
 

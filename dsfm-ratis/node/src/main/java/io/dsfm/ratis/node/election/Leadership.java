@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -36,6 +37,10 @@ import org.jspecify.annotations.Nullable;
 public final class Leadership {
 
     private static final long TRANSFER_TIMEOUT_MILLIS = 3_000;
+    /** A transfer waits briefly for a target that is busy with a snapshot, since a small snapshot ends in moments. */
+    private static final int BUSY_CHECKS = 25;
+
+    private static final long BUSY_CHECK_MILLIS = 20;
 
     private final RatisLog log;
     private final Members members;
@@ -158,6 +163,15 @@ public final class Leadership {
 
     /** Transfers leadership with a timeout. The node accepts no inputs during the transfer. */
     public CompletableFuture<Void> transfer(String node, long timeoutMillis) {
+        return transfer(node, timeoutMillis, BUSY_CHECKS);
+    }
+
+    private CompletableFuture<Void> transfer(String node, long timeoutMillis, int checksLeft) {
+        if (checksLeft > 0 && followers.isBusy(node)) {
+            return CompletableFuture.runAsync(
+                            () -> {}, CompletableFuture.delayedExecutor(BUSY_CHECK_MILLIS, TimeUnit.MILLISECONDS))
+                    .thenCompose(passed -> transfer(node, timeoutMillis, checksLeft - 1));
+        }
         if (!members.contains(node)) {
             return CompletableFuture.failedFuture(new RefusedException(
                     RefusalReason.INVALID, "no such node: node=" + node + ", accepted: " + members));

@@ -445,6 +445,11 @@ public final class EntryFeed {
         return knownLastIndex;
     }
 
+    /** Whether entries are being fed. They are not while a snapshot is installed or restored. */
+    public boolean isOpen() {
+        return knownLastIndex != UNKNOWN;
+    }
+
     /** The number of truncations and snapshot installations. */
     public synchronized long truncations() {
         return epoch;

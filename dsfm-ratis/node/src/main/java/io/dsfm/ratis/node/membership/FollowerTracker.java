@@ -39,6 +39,27 @@ public final class FollowerTracker {
     /** The voters, or empty if all members vote. */
     private Set<String> voters = Set.of();
 
+    /** Nodes that are paused for a snapshot, or still catching up after one. */
+    private Set<String> busy = Set.of();
+    /** Nodes that are loading a snapshot. */
+    private Set<String> restoring = Set.of();
+
+    /** Records which nodes are busy with writing a snapshot, and which are loading one. */
+    public synchronized void onSnapshots(Set<String> busyNodes, Set<String> restoringNodes) {
+        busy = busyNodes;
+        restoring = restoringNodes;
+    }
+
+    /** Whether a node is paused for a snapshot, or still catching up after one. */
+    public synchronized boolean isBusy(String node) {
+        return busy.contains(node);
+    }
+
+    /** Whether a node is loading a snapshot. */
+    public synchronized boolean isRestoring(String node) {
+        return restoring.contains(node);
+    }
+
     /** Registers nodes that count as disconnected until they connect. */
     public synchronized void expect(Collection<String> nodes) {
         neverConnected.addAll(nodes);
@@ -85,7 +106,12 @@ public final class FollowerTracker {
 
     /** Returns why a node could not win an election, or null if no reason is known. */
     public synchronized @Nullable String whyNot(String node) {
-        return votes(node) ? whyNotCaughtUp(node) : "it is not a voter";
+        if (!votes(node)) {
+            return "it is not a voter";
+        }
+        return busy.contains(node) && !disconnected.contains(node)
+                ? "it is busy with a snapshot"
+                : whyNotCaughtUp(node);
     }
 
     /** Returns why a node, voter or not, is not caught up, or null if no reason is known. */
@@ -117,12 +143,14 @@ public final class FollowerTracker {
         return report.executedIndex() < releasedIndices[nextTick];
     }
 
-    /** Filters out nodes that cannot be elected and sorts the rest, most advanced first. The sort is stable. */
+    /** Filters out nodes that cannot be elected and sorts the rest, most advanced first and busy nodes last. The sort is stable. */
     public synchronized List<String> inOrder(List<String> nodes) {
         return nodes.stream()
                 .filter(node -> votes(node) && !disconnected.contains(node))
                 .filter(node -> !reports.containsKey(node) || whyRecovering(reports.get(node)) == null)
-                .sorted(Comparator.comparingLong(this::executedIndex).reversed())
+                .sorted(Comparator.comparing(this::isBusy)
+                        .thenComparing(
+                                Comparator.comparingLong(this::executedIndex).reversed()))
                 .toList();
     }
 

@@ -98,6 +98,13 @@ public final class MemberChanges {
         return tracker.areVotersChanging();
     }
 
+    /** Returns the node that is being added, which is not yet among the members. */
+    public synchronized Optional<String> adding() {
+        return Optional.ofNullable(inProgress)
+                .filter(what -> what.startsWith(ADD))
+                .map(what -> what.substring(ADD.length()));
+    }
+
     /** Adds a running node as a learner or observer. Completes when the node has the log. */
     public CompletableFuture<Void> add(Member node) {
         return begin(ADD + node.node(), node.node(), list -> whyNotAdd(list, node), now -> {
@@ -154,10 +161,13 @@ public final class MemberChanges {
             if (!isSilent) {
                 return CompletableFuture.failedFuture(failure);
             }
-            return System.nanoTime() - deadlineNanos > 0
+            // A node that is loading the snapshot is silent, but not stuck.
+            long nextDeadlineNanos =
+                    followers.isRestoring(node.node()) ? System.nanoTime() + SILENT_NANOS : deadlineNanos;
+            return System.nanoTime() - nextDeadlineNanos > 0
                     ? refused(node.node() + " is reachable but does not accept the log; start it with an empty data"
                             + " directory and 'dsfm node --join', and see its log for details")
-                    : pause(PAUSE_MILLIS).thenCompose(passed -> addNonVoter(now, observers, node, deadlineNanos));
+                    : pause(PAUSE_MILLIS).thenCompose(passed -> addNonVoter(now, observers, node, nextDeadlineNanos));
         });
     }
 

@@ -18,9 +18,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +55,7 @@ public final class StreamAgent implements Runnable {
     private final ResultStore store;
     private final StreamQueue queue = new StreamQueue();
     private final StreamCheck check = new StreamCheck();
+    private final StateDigests stateDigests = new StateDigests();
     private final Wake wake = new Wake();
     private final ManyToOneConcurrentLinkedQueue<Runnable> commands = new ManyToOneConcurrentLinkedQueue<>();
     private final List<Subscription> subscriptions = new ArrayList<>();
@@ -170,6 +173,17 @@ public final class StreamAgent implements Runnable {
         });
     }
 
+    /** Looks up the chain digest at a sequence. The result is null if that result is not retained. */
+    public CompletableFuture<@Nullable Long> chainDigest(long sequence) {
+        CompletableFuture<@Nullable Long> found = new CompletableFuture<>();
+        command(() -> found.complete(store.chainDigest(sequence)));
+        return found.completeOnTimeout(null, isStopped ? 0 : STOP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    public StateDigests stateDigests() {
+        return stateDigests;
+    }
+
     private void command(Runnable command) {
         if (isStopped) {
             return; // the thread has exited
@@ -275,6 +289,9 @@ public final class StreamAgent implements Runnable {
             return;
         }
         long sequence = answer.sequence();
+        if (outcome.stateDigest() != 0) {
+            stateDigests.add(sequence, outcome.stateDigest());
+        }
         switch (check.onResult(sequence, answer.outputDigest(), outcome.chainDigest())) {
             case CONTINUES -> {
                 // the normal case

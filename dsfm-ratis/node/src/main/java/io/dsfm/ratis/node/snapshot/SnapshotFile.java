@@ -63,7 +63,7 @@ public final class SnapshotFile {
 
     /** Writes a new file and fsyncs it. */
     public static void write(Path file, Identity identity, Writer content) throws IOException {
-        writeUnforced(file, identity, content);
+        writeUnforced(file, identity, content, new WriteControl(false));
         force(file);
     }
 
@@ -74,10 +74,10 @@ public final class SnapshotFile {
     }
 
     /** Writes a new file, which is not durable until {@link #force}. */
-    static void writeUnforced(Path file, Identity identity, Writer content) throws IOException {
+    static void writeUnforced(Path file, Identity identity, Writer content, WriteControl control) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             CRC32C crc = new CRC32C();
-            OutputStream buffered = new BufferedOutputStream(Channels.newOutputStream(channel), BUFFER_BYTES);
+            OutputStream buffered = new BufferedOutputStream(control.to(channel), BUFFER_BYTES);
             DataOutputStream out = new DataOutputStream(new CheckedOutputStream(buffered, crc));
             out.writeLong(MAGIC);
             out.writeUTF(identity.group());

@@ -4,17 +4,18 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.disk.DeferredDeletion;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -164,28 +165,50 @@ public final class SnapshotStore implements StateMachineStorage {
         return null;
     }
 
-    /** Writes the replica's state to a temporary file, without fsync. Called on the instance's thread. */
-    public Temporary writeTemporary(Replica replica) throws IOException {
-        Stored stored = new Stored(
-                directory().resolve("snapshot." + replica.lastTerm() + "_" + replica.lastIndex()),
-                replica.lastTerm(),
-                replica.lastIndex());
-        Path temporary = temporaryDirectory().resolve(stored.file().getFileName() + TEMPORARY_SUFFIX);
-        Files.deleteIfExists(temporary);
+    /**
+     * Writes a snapshot to a temporary file, which is not durable until {@link #seal}.
+     *
+     * @param version the application version of the state, or {@link Versions#ANY}
+     */
+    public Temporary writeTemporary(EntryId entry, int version, SnapshotFile.Writer content, WriteControl control)
+            throws IOException {
+        SnapshotFile.Identity header = version == Versions.ANY ? identity : identity.with(version);
+        return createTemporary(entry, file -> SnapshotFile.writeUnforced(file, header, content, control));
+    }
+
+    /** Like {@link #writeTemporary}, with another node's file. The copy is not verified. */
+    public Temporary copyTemporary(SnapshotSource source, WriteControl control) throws IOException {
+        return createTemporary(source.entry(), file -> {
+            try (FileChannel copy = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                source.copyTo(control.to(copy));
+            }
+        });
+    }
+
+    private interface Creation {
+        void create(Path file) throws IOException;
+    }
+
+    private Temporary createTemporary(EntryId entry, Creation creation) throws IOException {
+        Stored stored = new Stored(fileOf(entry), entry.term(), entry.index());
+        Path file = temporaryDirectory().resolve(stored.file().getFileName() + TEMPORARY_SUFFIX);
+        Temporary temporary = new Temporary(file, stored);
+        Files.deleteIfExists(file);
         boolean isWritten = false;
         try {
-            SnapshotFile.writeUnforced(temporary, identityOf(replica), replica::writeSnapshot);
+            creation.create(file);
             isWritten = true;
-            return new Temporary(temporary, stored);
+            return temporary;
         } finally {
             if (!isWritten) { // on a full disk, a partial file would take space from the log
-                Files.deleteIfExists(temporary);
+                Files.deleteIfExists(file);
             }
         }
     }
 
-    private SnapshotFile.Identity identityOf(Replica replica) {
-        return replica.version() == Versions.ANY ? identity : identity.with(replica.version());
+    /** Returns the path that a published snapshot with this last entry has. */
+    public Path fileOf(EntryId entry) {
+        return directory().resolve("snapshot." + entry.term() + "_" + entry.index());
     }
 
     /** Fsyncs and checksums a temporary snapshot, which can take seconds. Deletes the file on failure. */
@@ -214,7 +237,7 @@ public final class SnapshotStore implements StateMachineStorage {
         }
         DurableFile.force(directory());
         SingleFileSnapshotInfo previous = latest;
-        if (previous == null || previous.getIndex() < stored.index()) {
+        if (previous == null || previous.getIndex() <= stored.index()) {
             latest = info(stored, md5);
         }
         return stored;
@@ -249,7 +272,7 @@ public final class SnapshotStore implements StateMachineStorage {
     public long prune(int kept) throws IOException {
         List<Stored> all = list();
         for (Stored old : all.subList(Math.min(kept, all.size()), all.size())) {
-            // Deferred, because the calling instance has inputs to execute.
+            // Deferred, so that the disk does not free the snapshot and the purged log at the same moment.
             try (DeferredDeletion held = DeferredDeletion.of(List.of(old.file()))) {
                 Files.deleteIfExists(old.file());
             }

@@ -19,12 +19,33 @@ public final class SnapshotTransfers implements SnapshotListener {
      */
     private static final int NEWER_MAX = 4;
 
+    private static final long STALLED_NANOS = 2_000_000_000L;
+
     /** The name for failures of incoming snapshots, regardless of the leader. */
     private static final String RECEIVED = "the snapshot from the leader";
 
     private final SnapshotStore store;
     private final SnapshotProblems problems;
     private final Map<String, Sending> sending = new ConcurrentHashMap<>();
+
+    private final Map<String, Sent> sent = new ConcurrentHashMap<>();
+
+    /**
+     * How far the transfers to a node have got since the last one that succeeded.
+     *
+     * @param bytes the bytes of the current transfer
+     * @param bytesMax the bytes of the transfer that got furthest
+     * @param advancedNanos when {@code bytesMax} last grew
+     */
+    private record Sent(long bytes, long bytesMax, long advancedNanos) {
+
+        Sent plus(int more) {
+            long total = bytes + more;
+            return total > bytesMax
+                    ? new Sent(total, total, System.nanoTime())
+                    : new Sent(total, bytesMax, advancedNanos);
+        }
+    }
 
     /** An outgoing snapshot's index, and the number of snapshots taken since. */
     private record Sending(long index, int newer) {}
@@ -54,11 +75,27 @@ public final class SnapshotTransfers implements SnapshotListener {
     @Override
     public void onSending(String to, long index) {
         sending.put(to, new Sending(index, 0));
+        sent.compute(
+                to,
+                (node, before) ->
+                        new Sent(0, before == null ? 0 : before.bytesMax(), System.nanoTime() - STALLED_NANOS));
+    }
+
+    @Override
+    public void onChunkSent(String to, int sizeBytes) {
+        sent.computeIfPresent(to, (node, before) -> before.plus(sizeBytes));
+    }
+
+    /** Returns the bytes sent to a node, or 0 unless a transfer is advancing beyond all that failed before it. */
+    public long advancingBytes(String to) {
+        Sent now = sent.get(to);
+        return now != null && System.nanoTime() - now.advancedNanos() < STALLED_NANOS ? now.bytes() : 0;
     }
 
     @Override
     public void onSent(String to) {
         sending.remove(to);
+        sent.remove(to);
         problems.onSucceeded(sent(to));
     }
 

@@ -1,0 +1,94 @@
+package io.dsfm.ratis.core;
+
+import io.dsfm.statemachine.Freezable;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of a {@link Replica} at one entry, which another thread can write while the replica continues. It consists
+ * of the state machine's frozen view and a copy of the sessions and timers.
+ *
+ * <p>Threading: {@link #writeSnapshot} on any thread; the rest on the replica's thread.
+ */
+public final class FrozenReplica {
+
+    private final ByteArrayOutputStream preamble;
+    private final Freezable.View view;
+
+    private FrozenReplica(ByteArrayOutputStream preamble, Freezable.View view) {
+        this.preamble = preamble;
+        this.view = view;
+    }
+
+    /** Whether the replica's state machine is {@link Freezable}. */
+    public static boolean isSupported(Replica replica) {
+        return replica.machine() instanceof Freezable;
+    }
+
+    /**
+     * Freezes a replica.
+     *
+     * @param copyBytesMax limits the copy of the sessions and timers, and so the time that this call takes
+     * @return null if the state machine is not {@link Freezable}, or the copy would exceed the limit
+     */
+    public static @Nullable FrozenReplica of(Replica replica, int copyBytesMax) throws IOException {
+        if (!(replica.machine() instanceof Freezable machine)) {
+            return null;
+        }
+        Copy preamble = new Copy(copyBytesMax);
+        try {
+            replica.writePreamble(new DataOutputStream(preamble));
+        } catch (TooLargeException e) {
+            return null;
+        }
+        return new FrozenReplica(preamble.bytes, Objects.requireNonNull(machine.freeze(), "freeze() returned null"));
+    }
+
+    /** Writes the bytes that {@link Replica#writeSnapshot} would have written at the freeze. */
+    public void writeSnapshot(OutputStream out) throws IOException {
+        preamble.writeTo(out);
+        view.writeSnapshot(out);
+        out.flush();
+    }
+
+    /** Releases the state machine's view. Call it exactly once, after any write has returned. */
+    public void release() {
+        view.release();
+    }
+
+    private static final class TooLargeException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private static final class Copy extends OutputStream {
+        private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        private long left;
+
+        Copy(int bytesMax) {
+            left = bytesMax;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            reserve(1);
+            bytes.write(value);
+        }
+
+        @Override
+        public void write(byte[] source, int offset, int length) throws IOException {
+            reserve(length);
+            bytes.write(source, offset, length);
+        }
+
+        private void reserve(int length) throws TooLargeException {
+            left -= length;
+            if (left < 0) {
+                throw new TooLargeException();
+            }
+        }
+    }
+}
