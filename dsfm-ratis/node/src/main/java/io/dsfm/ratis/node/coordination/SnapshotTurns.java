@@ -124,6 +124,9 @@ final class SnapshotTurns {
     private int voters = 1;
     private long nowNanos;
     private long neededIndex = NONE;
+    /** Since when the leader has been waiting. Earlier reports cannot tell whether a member is stuck. */
+    private long neededNanos;
+
     private long recentCommitIndex;
     private long olderCommitIndex;
     private long sampledNanos;
@@ -151,6 +154,7 @@ final class SnapshotTurns {
      */
     List<Poll> tick(long now, long committedIndex, long needed) {
         nowNanos = now;
+        neededNanos = neededIndex == NONE ? now : neededNanos;
         neededIndex = needed;
         if (now - sampledNanos >= LAG_NANOS) {
             sampledNanos = now;
@@ -318,6 +322,7 @@ final class SnapshotTurns {
                                 && (hasNeeded(member)
                                         || isInProgress(member)
                                         || member.phase == Phase.RESTORING
+                                        || nowNanos - neededNanos < SILENT_NANOS
                                         || nowNanos - member.advancedNanos < SILENT_NANOS))
                 .findAny()
                 .isPresent();

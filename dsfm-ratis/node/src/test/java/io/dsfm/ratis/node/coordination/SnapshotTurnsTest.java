@@ -250,6 +250,18 @@ final class SnapshotTurnsTest {
     }
 
     @Test
+    void anOldReportDoesNotMakeTheLeaderPause() {
+        members("a");
+        node("a").isStuck = true;
+        run(5 * SECOND);
+        needed = committed;
+        run(SECOND);
+        assertThat(turns.isLeaderAlone()).isFalse();
+        run(2 * SECOND);
+        assertThat(turns.isLeaderAlone()).as("it really is stuck").isTrue();
+    }
+
+    @Test
     void aSingleVoterUsesAnObserverIfItHasOne() {
         members("o");
         needed = committed;
