@@ -46,7 +46,7 @@ final class GroupNode implements AutoCloseable {
     private volatile long clockOffsetMillis;
 
     /**
-     * Starts the node.
+     * Starts the node, which restores its snapshot in the background while it exchanges messages.
      *
      * @param all all node ids, in the same order on every node
      * @param run higher than the run number of any earlier process of this node, and below 2^42; epoch milliseconds fit
@@ -68,8 +68,9 @@ final class GroupNode implements AutoCloseable {
         tunnels = new Tunnels(transport, new HostPort(self, CLIENT_PORT), run, rpc);
         StateMachineCatalog catalog = new StateMachineCatalog(options.providers());
         try {
-            node = DsfmNode.start(
+            node = DsfmNode.launch(
                     config(self, members, directory, options),
+                    false,
                     catalog,
                     new Surroundings(network, transport, this::wallClockNanos));
         } catch (ConfigException | DamagedDataException | NodeStartException | RuntimeException e) {
@@ -153,7 +154,8 @@ final class GroupNode implements AutoCloseable {
         return node.snapshot();
     }
 
-    void awaitTermination() throws InterruptedException, NodeFailedException {
+    void awaitTermination() throws InterruptedException, NodeFailedException, NodeStartException {
+        node.awaitRestored();
         node.awaitTermination();
     }
 

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: the main thread reads the input.
  *
- * <p>Failure: exits with 0 at the end of input, 1 if the node fails to start or fails later, and 2 for invalid
- * settings.
+ * <p>Failure: exits with 0 at the end of input, 1 if the node fails to start or fails later, 2 for invalid
+ * settings, and 3 if it cannot restore its snapshot.
  */
 public final class MaelstromNode implements AutoCloseable {
 
@@ -39,6 +39,7 @@ public final class MaelstromNode implements AutoCloseable {
     private static final String SNAPSHOT = "dsfm_snapshot";
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 2;
+    private static final int EXIT_NOT_RESTORED = 3;
     /** The timeout for a graceful shutdown. */
     private static final long CLOSE_MILLIS = 5_000;
 
@@ -152,6 +153,9 @@ public final class MaelstromNode implements AutoCloseable {
     private static void watch(GroupNode started) {
         try {
             started.awaitTermination();
+        } catch (NodeStartException e) {
+            LOG.error("cannot restore the state", e);
+            exit(EXIT_NOT_RESTORED);
         } catch (NodeFailedException e) {
             LOG.error("node failed", e);
             exit(EXIT_FAILED);

@@ -105,17 +105,14 @@ final class DiskFaults {
 
     /** Restarts the node. If it rejects its data as damaged, replaces the disk, as an operator would. */
     private void restart(String node) throws IOException, InterruptedException {
-        String refusal = cluster.startUnlessRefused(node);
+        String refusal = cluster.recoverUnlessRefused(node, RECOVERY_TIMEOUT);
         if (refusal != null) {
             listener.onFault("refused", node + ": " + refusal);
             cluster.disk(node).replace();
-            refusal = cluster.startUnlessRefused(node);
+            refusal = cluster.recoverUnlessRefused(node, RECOVERY_TIMEOUT);
             if (refusal != null) {
                 throw new IOException("node did not start on an empty disk: node=" + node + ", answer=" + refusal);
             }
-        }
-        if (!cluster.awaitFit(node, RECOVERY_TIMEOUT)) {
-            throw new IOException("node did not recover its data: node=" + node + ", waited=" + RECOVERY_TIMEOUT);
         }
     }
 }

@@ -40,6 +40,8 @@ public final class NodeCluster implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final long STATUS_PAUSE_MILLIS = 20;
+    /** The exit status of a node that has answered {@code init}, and then cannot restore its snapshot. */
+    private static final int EXIT_NOT_RESTORED = 3;
 
     private final ClusterOptions options;
     private final Network network;
@@ -90,16 +92,15 @@ public final class NodeCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a node that may refuse to start because its data is damaged.
+     * Starts a node that may refuse to run because its data is damaged, and waits until it has recovered.
      *
-     * @return the node's error message, or null if it started
+     * @return the reason for the refusal, or null if the node has recovered
      */
-    public @Nullable String startUnlessRefused(String node) throws IOException, InterruptedException {
+    public @Nullable String recoverUnlessRefused(String node, Duration timeout)
+            throws IOException, InterruptedException {
         LineProcess process = launch(node, true);
         try {
             init(node);
-            process.forbidExit();
-            return null;
         } catch (RpcException e) {
             if (!awaitExit(node)) {
                 throw new IOException(
@@ -107,6 +108,16 @@ public final class NodeCluster implements AutoCloseable {
             }
             return e.getMessage();
         }
+        boolean isFit = awaitFit(node, timeout);
+        if (!process.process().isAlive() && process.process().exitStatus() == EXIT_NOT_RESTORED) {
+            network.detach(node);
+            return "cannot restore its snapshot";
+        }
+        process.forbidExit();
+        if (!isFit) {
+            throw new IOException("node did not recover its data: node=" + node + ", timeout=" + timeout);
+        }
+        return null;
     }
 
     private synchronized LineProcess launch(String node, boolean mayExit) throws IOException {
@@ -142,11 +153,13 @@ public final class NodeCluster implements AutoCloseable {
      *
      * @return whether it recovered in time
      */
-    public boolean awaitFit(String node, Duration timeout) throws InterruptedException {
+    private boolean awaitFit(String node, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         ObjectNode question = Message.newBody("dsfm_status");
         try (RpcClient client = new RpcClient(network)) {
-            while (System.nanoTime() - deadline < 0 && network.error() == null) {
+            while (System.nanoTime() - deadline < 0
+                    && network.error() == null
+                    && process(node).process().isAlive()) {
                 try {
                     if (client.ask(node, question, Set.of("fit"), STATUS_TIMEOUT)
                             .path("fit")
