@@ -114,8 +114,7 @@ final class BackupCommand extends GroupCommand {
     }
 
     private void receive(BackupSource source, OutputStream out) throws Exception {
-        try (NodeClient client =
-                NodeClient.connect(source.node().address(), group.group(), group.tls(), PIECE_TIMEOUT)) {
+        try (NodeClient client = group.connector().connect(source.node().address(), PIECE_TIMEOUT)) {
             ByteProgress progress = new ByteProgress(err(), "received", System::nanoTime);
             ByteRate.Pace pace = rate.new Pace(System::nanoTime);
             BackupPiece piece =

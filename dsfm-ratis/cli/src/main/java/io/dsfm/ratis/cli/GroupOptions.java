@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.client.NodeConnector;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
@@ -8,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -78,6 +81,7 @@ final class GroupOptions {
 
     private @Nullable NodeConfig config;
     private @Nullable ClientTls tls;
+    private @Nullable NodeConnector connector;
     private @Nullable ProgressWatch progress;
     /** When the deadline started: at the first call of {@link #left}, or at the latest progress. */
     private long startNanos;
@@ -98,11 +102,15 @@ final class GroupOptions {
         return config;
     }
 
-    /** Returns the node that --config describes, at the address where this machine can reach it; null without --config. */
+    /** Returns the node that --config describes, which is dialed at its listen address from now on; null without --config. */
     @Nullable
     NodeAddress self() throws ConfigException {
         NodeConfig own = overrides.readIfGiven(configFile);
-        return own == null ? null : new NodeAddress(own.node(), localAddress(own));
+        if (own == null) {
+            return null;
+        }
+        connector().pin(own.self().clientAddress(), localAddress(own));
+        return new NodeAddress(own.node(), own.self().clientAddress());
     }
 
     /** The listen address does not depend on DNS or on a port mapping. */
@@ -132,8 +140,33 @@ final class GroupOptions {
                 .toList();
     }
 
+    /** Returns the addresses that a client starts with, including a configuration's external addresses. */
     List<HostPort> addresses() throws ConfigException {
-        return nodes().stream().map(NodeAddress::address).toList();
+        NodeConfig known = config();
+        Stream<HostPort> external = known == null
+                ? Stream.empty()
+                : known.members().stream()
+                        .map(member -> known.network().external().get(member.node()))
+                        .filter(Objects::nonNull);
+        return Stream.concat(nodes().stream().map(NodeAddress::address), external)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the connector for all connections of this command, which remembers how to reach each node. */
+    NodeConnector connector() throws ConfigException {
+        if (connector == null) {
+            connector =
+                    new NodeConnector(nodes().stream().map(NodeAddress::address).toList(), group(), tls());
+            NodeConfig known = config();
+            for (NodeConfig.Member member : known == null ? List.<NodeConfig.Member>of() : known.members()) {
+                connector.addMember(
+                        member.node(),
+                        member.clientAddress(),
+                        known.network().external().get(member.node()));
+            }
+        }
+        return connector;
     }
 
     /** The TLS settings for connections to the nodes; null without TLS. */

@@ -119,6 +119,7 @@ final class MemberSteps {
 
     /** Checks that the node answers at the client address, because clients will be redirected there. */
     private void requireReachable(String node, HostPort client) throws Exception {
+        group.connector().addMember(node, client, null);
         NodeAnswer<Boolean> answer = NodeRequests.ask(
                 new NodeAddress(node, client), group, connected -> CompletableFuture.completedFuture(true));
         String found = answer.value() == null

@@ -2,13 +2,13 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.client.NodeConnector;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Member;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.Welcome;
-import io.dsfm.ratis.tls.ClientTls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -22,7 +22,6 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a request to several nodes in parallel. Each response is that node's own view, not the group's.
@@ -42,7 +41,7 @@ final class NodeRequests {
 
     /** Sends the request to one node. */
     static <T> NodeAnswer<T> ask(NodeAddress node, GroupOptions group, Request<T> request) throws ConfigException {
-        return ask(node, group.group(), group.tls(), group.deadline(), request);
+        return ask(node, group.connector(), group.deadline(), request);
     }
 
     /** Sends the request to all nodes, and returns their answers in the same order. */
@@ -55,14 +54,13 @@ final class NodeRequests {
     private static <T> List<NodeAnswer<T>> ask(
             List<NodeAddress> nodes, GroupOptions group, Duration deadline, Request<T> request, boolean stopAtFirst)
             throws ConfigException, InterruptedException {
-        String groupName = group.group();
-        ClientTls tls = group.tls();
+        NodeConnector connector = group.connector();
         ExecutorService threads =
                 Executors.newFixedThreadPool(Math.min(nodes.size(), MAX_THREADS), NodeRequests::daemon);
         CompletionService<NodeAnswer<T>> arrivals = new ExecutorCompletionService<>(threads);
         try {
             List<Future<NodeAnswer<T>>> pending = nodes.stream()
-                    .map(node -> arrivals.submit(() -> ask(node, groupName, tls, deadline, request)))
+                    .map(node -> arrivals.submit(() -> ask(node, connector, deadline, request)))
                     .toList();
             for (int i = 0; stopAtFirst && i < nodes.size(); i++) {
                 NodeAnswer<T> answer = arrivals.take().get();
@@ -83,8 +81,8 @@ final class NodeRequests {
     }
 
     private static <T> NodeAnswer<T> ask(
-            NodeAddress node, String group, @Nullable ClientTls tls, Duration deadline, Request<T> request) {
-        try (NodeClient client = NodeClient.connect(node.address(), group, tls, deadline)) {
+            NodeAddress node, NodeConnector connector, Duration deadline, Request<T> request) {
+        try (NodeClient client = connector.connect(node.address(), deadline)) {
             String name = client.welcome().getNode();
             return answer(new NodeAddress(name, node.address()), request.send(client));
         } catch (RefusedException e) {

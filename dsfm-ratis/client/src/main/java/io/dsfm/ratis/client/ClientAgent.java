@@ -33,6 +33,7 @@ final class ClientAgent implements NodeLink.Listener {
     private final SubmitQueue queue;
     private final ClientSession session;
     private final QueryTracker queries = new QueryTracker();
+    private final Routes routes;
     private final LeaderSearch search;
     private final Backoff pause;
     private final LeaderWatch watch = new LeaderWatch();
@@ -70,13 +71,17 @@ final class ClientAgent implements NodeLink.Listener {
         this.queue = queue;
         this.session = session;
         alarm = new Alarm(eventLoop, this::onTimer);
+        routes = new Routes(options.addresses());
         search =
                 new LeaderSearch(options.addresses(), random, address -> open(address, options.group(), options.tls()));
         pause = new Backoff(random, LONGEST_PAUSE_NANOS);
     }
 
     private NodeLink open(HostPort address, String group, @Nullable ClientTls tls) {
-        return new NodeLink(transport, eventLoop, address, group, tls, this, ClientClock.nanos());
+        long now = ClientClock.nanos();
+        // Only the leader is worth a tunnel: any reachable node reports leader changes.
+        Route route = routes.next(address, transport.usesSockets() && search.isSought(address), now);
+        return new NodeLink(transport, eventLoop, route, routes, group, tls, this, now);
     }
 
     void start() {

@@ -59,6 +59,8 @@ final class LeaderSearch {
     private String trouble = "";
     /** The client address of the leader that a node reported most recently; empty for none. */
     private String named = "";
+    /** Like {@link #named}, but kept when a link fails. */
+    private String reported = "";
 
     private static final class Endpoint {
         private final String address;
@@ -96,6 +98,11 @@ final class LeaderSearch {
 
     boolean isSearching() {
         return searching;
+    }
+
+    /** Whether this search is for the node at this address, which another node has named as the leader. */
+    boolean isSought(HostPort address) {
+        return searching && address.toString().equals(reported);
     }
 
     /** Why there is no leader or why the last link failed, for error messages. */
@@ -189,6 +196,7 @@ final class LeaderSearch {
         learn(address, leader.getNode());
         if (!address.isEmpty() && !address.equals(named)) {
             named = address;
+            reported = address;
             for (Endpoint endpoint : endpoints.values()) {
                 if (endpoint.address.equals(address)) {
                     endpoint.dueNanos = 0;
@@ -206,7 +214,7 @@ final class LeaderSearch {
                 named = ""; // so that the client reconnects immediately if this address is named as leader again
             }
             if (searching) {
-                lastFailure = link.address() + " " + reason;
+                lastFailure = link.address() + " " + link.route().explain(reason);
                 endpoint.dueNanos = nowNanos + endpoint.backoff.nextNanos();
             }
             if (endpoint.linkedNanos != 0 && nowNanos - endpoint.linkedNanos > STANDBY_LONGEST_RETRY_NANOS) {

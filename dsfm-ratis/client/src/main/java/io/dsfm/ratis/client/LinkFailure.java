@@ -1,30 +1,12 @@
 package io.dsfm.ratis.client;
 
 import io.dsfm.ratis.tls.TlsFailure;
-import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.codec.DecoderException;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
-import java.nio.channels.UnresolvedAddressException;
 
 /** Describes link failures for error messages. The caller adds the address. */
 final class LinkFailure {
 
     private LinkFailure() {}
-
-    static String connecting(Throwable cause) {
-        if (cause instanceof UnknownHostException || cause instanceof UnresolvedAddressException) {
-            return "cannot connect: unknown host";
-        }
-        if (cause instanceof ConnectTimeoutException) {
-            return "cannot connect: timed out";
-        }
-        String message = String.valueOf(cause.getMessage());
-        if (cause instanceof ConnectException && message.contains("Connection refused")) {
-            return "cannot connect: connection refused";
-        }
-        return "cannot connect: " + message;
-    }
 
     static String handshake(Throwable cause) {
         return "TLS handshake failed: " + TlsFailure.describe(cause);

@@ -30,6 +30,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -54,6 +55,8 @@ public final class NodeClient implements AutoCloseable {
     private static final long CLOSE_MILLIS = 1_000;
 
     private final HostPort address;
+    private final Route route;
+    private final Routes routes;
     private final @Nullable ClientTls tls;
     private final Duration timeout;
     private final EventLoopGroup eventLoops = SocketTransport.INSTANCE.eventLoops(1, "dsfm-node-client");
@@ -64,12 +67,14 @@ public final class NodeClient implements AutoCloseable {
 
     private final Map<Long, Future<?>> timeouts = new HashMap<>();
     private volatile @Nullable Predicate<CommandProgress> progressListener;
-    private @Nullable NodeLink link;
+    private volatile @Nullable NodeLink link;
     private long lastCorrelationId;
 
-    private NodeClient(HostPort address, @Nullable ClientTls tls, Duration timeout) {
+    NodeClient(Route route, Routes routes, @Nullable ClientTls tls, Duration timeout) {
         this.tls = tls;
-        this.address = address;
+        this.route = route;
+        this.routes = routes;
+        this.address = route.address();
         this.timeout = timeout;
     }
 
@@ -87,19 +92,28 @@ public final class NodeClient implements AutoCloseable {
      * @throws RefusedException if the node is unreachable or rejects the client
      */
     public static NodeClient connect(HostPort address, String group, @Nullable ClientTls tls, Duration timeout) {
-        NodeClient client = new NodeClient(address, tls, timeout);
-        client.eventLoop.execute(() -> client.open(group));
-        client.eventLoop.scheduleWithFixedDelay(
-                client::ping, NodeLink.PING_NANOS, NodeLink.PING_NANOS, TimeUnit.NANOSECONDS);
+        return new NodeConnector(List.of(), group, tls).connect(address, timeout);
+    }
+
+    /** Connects and waits for the handshake. Returns null on success, or else closes this client and returns the reason.
+     *
+     * @param hasAlternative whether to give up after half the time, unless the node itself has accepted the connection
+     */
+    @Nullable
+    String tryOpen(String group, Duration wait, boolean hasAlternative) {
+        eventLoop.execute(() -> open(group));
+        if (hasAlternative) {
+            eventLoop.schedule(this::abandonSlowRoute, wait.toNanos() / 2, TimeUnit.NANOSECONDS);
+        }
+        eventLoop.scheduleWithFixedDelay(this::ping, NodeLink.PING_NANOS, NodeLink.PING_NANOS, TimeUnit.NANOSECONDS);
         try {
-            client.welcomed.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).join();
-            return client;
+            welcomed.orTimeout(wait.toNanos(), TimeUnit.NANOSECONDS).join();
+            return null;
         } catch (CompletionException e) {
-            client.close();
-            throw e.getCause() instanceof RefusedException refused
-                    ? refused
-                    : new RefusedException(
-                            "handshake timed out: address=" + address + ", timeoutMillis=" + timeout.toMillis());
+            close();
+            return e.getCause() instanceof RefusedException refused
+                    ? refused.getMessage()
+                    : "handshake timed out: timeoutMillis=" + timeout.toMillis();
         }
     }
 
@@ -272,9 +286,25 @@ public final class NodeClient implements AutoCloseable {
         }
     }
 
+    /** Whether the socket was ever connected. */
+    boolean wasConnected() {
+        NodeLink opened = link;
+        return opened != null && opened.wasConnected();
+    }
+
+    private void abandonSlowRoute() {
+        NodeLink opened = link;
+        if (opened != null && opened.welcome() == null && (route.isTunnel() || !opened.wasConnected())) {
+            opened.close(
+                    opened.wasConnected()
+                            ? "handshake timed out: timeoutMillis=" + timeout.toMillis()
+                            : "cannot connect: timed out");
+        }
+    }
+
     private void open(String group) {
         link = new NodeLink(
-                SocketTransport.INSTANCE, eventLoop, address, group, tls, new Listener(), ClientClock.nanos());
+                SocketTransport.INSTANCE, eventLoop, route, routes, group, tls, new Listener(), ClientClock.nanos());
     }
 
     /** Keeps the connection alive during requests that take minutes, such as adding a member with a large state. */
@@ -355,7 +385,7 @@ public final class NodeClient implements AutoCloseable {
         @Override
         public void onClosed(NodeLink from, String reason) {
             String what = reason + ": address=" + address;
-            welcomed.completeExceptionally(new RefusedException(what));
+            welcomed.completeExceptionally(new RefusedException(reason));
             inFlight.values().forEach(answer -> answer.completeExceptionally(new IndeterminateException(what)));
             inFlight.clear();
         }

@@ -3,10 +3,12 @@ package io.dsfm.ratis.client;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.GoodbyeReason;
+import io.dsfm.ratis.proto.Hello;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Ping;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.tls.ClientTls;
+import io.dsfm.ratis.wire.ConnectFailure;
 import io.dsfm.ratis.wire.FrameDecoder;
 import io.dsfm.ratis.wire.FrameEncoder;
 import io.dsfm.ratis.wire.Transport;
@@ -38,6 +40,7 @@ final class NodeLink {
     /** The timeout for connecting, for the welcome and for a pong. */
     static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
+    private static final String DECODER = "frames";
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     /** Receives a link's events on the client's event loop. */
@@ -55,12 +58,18 @@ final class NodeLink {
         void onClosed(NodeLink link, String reason);
     }
 
-    private final HostPort address;
+    private final Route route;
+    private final Routes routes;
+    private final @Nullable ClientTls tls;
     private final String group;
     private final Listener listener;
     private final Channel channel;
     private @Nullable Welcome welcome;
+    /** Whether the node at the other end of the socket has opened the route's tunnel. */
+    private boolean isTunnelOpen;
+
     private boolean isIncompatible;
+    private volatile boolean wasConnected;
     private boolean closed;
     private long askedNanos;
     /** When the last frame arrived. */
@@ -69,12 +78,16 @@ final class NodeLink {
     NodeLink(
             Transport transport,
             EventLoop eventLoop,
-            HostPort address,
+            Route route,
+            Routes routes,
             String group,
             @Nullable ClientTls tls,
             Listener listener,
             long nowNanos) {
-        this.address = address;
+        this.route = route;
+        this.routes = routes;
+        this.tls = tls;
+        HostPort dial = route.dial();
         this.group = group;
         this.listener = listener;
         askedNanos = nowNanos;
@@ -86,26 +99,30 @@ final class NodeLink {
                     @Override
                     protected void initChannel(Channel ch) {
                         if (tls != null) {
-                            ch.pipeline().addLast(tls.connecting(ch.alloc(), address.host(), address.port()));
+                            ch.pipeline().addLast(tls.connecting(ch.alloc(), dial, route.advertised()));
                         }
                         ch.pipeline()
-                                .addLast(new FrameDecoder(NodeFrame.parser(), WireProtocol.NODE_FRAME_BYTES))
+                                .addLast(DECODER, new FrameDecoder(NodeFrame.parser(), WireProtocol.NODE_FRAME_BYTES))
                                 .addLast(FrameEncoder.INSTANCE)
                                 .addLast(new FrameAdapter());
                     }
                 })
-                .connect(transport.address(address.host(), address.port()));
+                .connect(transport.address(dial.host(), dial.port()));
         channel = connecting.channel();
         connecting.addListener(connected -> {
             if (!connected.isSuccess()) {
                 // Deferred, because this may run before the constructor returns.
-                eventLoop.execute(() -> close(LinkFailure.connecting(connected.cause())));
+                eventLoop.execute(() -> close(ConnectFailure.describe(connected.cause())));
             }
         });
     }
 
     HostPort address() {
-        return address;
+        return route.address();
+    }
+
+    Route route() {
+        return route;
     }
 
     /** The node's latest welcome; null until the first one. */
@@ -121,6 +138,11 @@ final class NodeLink {
     /** Whether the node has rejected this client permanently: wrong group or unsupported protocol. */
     boolean isIncompatible() {
         return isIncompatible;
+    }
+
+    /** Whether the socket was ever connected. Any thread. */
+    boolean wasConnected() {
+        return wasConnected;
     }
 
     boolean isWritable() {
@@ -160,6 +182,9 @@ final class NodeLink {
         }
         closed = true;
         channel.close();
+        if (welcome == null) {
+            routes.onFailed(route, ClientClock.nanos());
+        }
         listener.onClosed(this, reason);
     }
 
@@ -175,13 +200,48 @@ final class NodeLink {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            send(ClientFrame.newBuilder().setHello(WireProtocol.hello(group)).build());
+            wasConnected = true;
+            sayHello();
+        }
+
+        private void sayHello() {
+            Hello.Builder hello = WireProtocol.hello(group).toBuilder();
+            if (isAwaitingTunnel()) {
+                hello.setTunnelTo(route.address().toString());
+            }
+            send(ClientFrame.newBuilder().setHello(hello).build());
             flush();
+        }
+
+        private boolean isAwaitingTunnel() {
+            return route.isTunnel() && !isTunnelOpen;
+        }
+
+        /** Starts over inside the tunnel. The member sends nothing before that, so the decoder is empty. */
+        private void onTunnelReply(NodeFrame frame) {
+            if (frame.hasGoodbye()) {
+                close(frame.getGoodbye().getDetail());
+            } else if (!frame.getWelcome().getTunnel()) {
+                close("that node runs an older version, which has no tunnels");
+            } else {
+                isTunnelOpen = true;
+                askedNanos = ClientClock.nanos();
+                if (tls != null) {
+                    channel.pipeline()
+                            .addBefore(
+                                    DECODER, null, tls.connecting(channel.alloc(), route.address(), route.address()));
+                }
+                sayHello();
+            }
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, NodeFrame frame) {
             if (closed) {
+                return;
+            }
+            if (isAwaitingTunnel()) {
+                onTunnelReply(frame);
                 return;
             }
             askedNanos = NOT_ASKED;
@@ -194,7 +254,13 @@ final class NodeLink {
                 return;
             }
             if (frame.hasWelcome()) {
+                if (!route.leadsTo(frame.getWelcome())) {
+                    close("another node answers: node=" + frame.getWelcome().getNode() + ", group="
+                            + frame.getWelcome().getGroup());
+                    return;
+                }
                 welcome = frame.getWelcome();
+                routes.onWelcome(route, welcome);
             } else if (welcome == null) {
                 close("expected a welcome: kind=" + frame.getKindCase());
                 return;

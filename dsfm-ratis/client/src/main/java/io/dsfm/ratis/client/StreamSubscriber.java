@@ -50,6 +50,7 @@ final class StreamSubscriber {
     private final StreamOptions options;
     private final StreamBuffer buffer;
     private final StreamEndpoints endpoints;
+    private final Routes routes;
     private final Backoff backoff;
     private @Nullable NodeLink link;
     private final ResponseTimeout timeout = new ResponseTimeout();
@@ -84,6 +85,7 @@ final class StreamSubscriber {
         this.options = options;
         this.buffer = buffer;
         this.endpoints = new StreamEndpoints(options.addresses());
+        this.routes = new Routes(options.addresses());
         this.backoff = new Backoff(random, LONGEST_WAIT_NANOS);
         this.next = options.from();
         this.disconnectedNanos = ClientClock.nanos();
@@ -136,8 +138,9 @@ final class StreamSubscriber {
         leaderlessNanos = nowNanos;
         atNanos = nowNanos;
         askedNanos = nowNanos;
+        Route route = routes.next(endpoints.current(), transport.usesSockets(), nowNanos);
         link = new NodeLink(
-                transport, eventLoop, endpoints.current(), options.group(), options.tls(), new Listener(), nowNanos);
+                transport, eventLoop, route, routes, options.group(), options.tls(), new Listener(), nowNanos);
     }
 
     private void onTimer() {
@@ -353,7 +356,12 @@ final class StreamSubscriber {
         @Override
         public void onClosed(NodeLink from, String reason) {
             if (from == link) {
-                lastFailure = from.address() + " " + reason;
+                lastFailure = from.address() + " " + from.route().explain(reason);
+                if (from.welcome() == null
+                        && routes.hasUntried(from.address(), transport.usesSockets(), ClientClock.nanos())) {
+                    leave(from, false);
+                    return;
+                }
                 endpoints.onFailed();
                 if (endpoints.areAllTruncated()) {
                     end(Reason.TOO_OLD, endpoints.oldestSequence(), "no other node is reachable: " + lastFailure);

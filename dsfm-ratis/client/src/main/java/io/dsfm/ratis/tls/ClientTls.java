@@ -2,6 +2,7 @@ package io.dsfm.ratis.tls;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
@@ -93,6 +94,14 @@ public final class ClientTls {
             builder.certificate(tls.certificate()).key(tls.key());
         }
         return builder.build();
+    }
+
+    /**
+     * Like {@link #connecting(ByteBufAllocator, String, int)}, for a node that is dialed at another address than it advertises.
+     * Its certificate must name the advertised host.
+     */
+    public SslHandler connecting(ByteBufAllocator allocator, HostPort dialed, HostPort advertised) {
+        return connecting(allocator, advertised.host(), dialed.port());
     }
 
     /** Creates the handler for a connection to {@code host}. It must come first in the pipeline. */

@@ -2,6 +2,7 @@ package io.dsfm.ratis.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.wire.ConnectFailure;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
@@ -13,16 +14,16 @@ final class LinkFailureTest {
 
     @Test
     void saysWhyWithoutTheAddressThatIsSaidAnyway() {
-        assertThat(LinkFailure.connecting(new ConnectException("Connection refused: localhost/127.0.0.1:1")))
+        assertThat(ConnectFailure.describe(new ConnectException("Connection refused: localhost/127.0.0.1:1")))
                 .isEqualTo("cannot connect: connection refused");
-        assertThat(LinkFailure.connecting(new ConnectException(
+        assertThat(ConnectFailure.describe(new ConnectException(
                         "finishConnect(..) failed with error(-111):" + " Connection refused: localhost/127.0.0.1:1")))
                 .isEqualTo("cannot connect: connection refused");
-        assertThat(LinkFailure.connecting(new UnknownHostException("nowhere")))
+        assertThat(ConnectFailure.describe(new UnknownHostException("nowhere")))
                 .isEqualTo("cannot connect: unknown host");
-        assertThat(LinkFailure.connecting(new ConnectTimeoutException("timed out: /10.0.0.1:1")))
+        assertThat(ConnectFailure.describe(new ConnectTimeoutException("timed out: /10.0.0.1:1")))
                 .isEqualTo("cannot connect: timed out");
-        assertThat(LinkFailure.connecting(new IOException("other"))).isEqualTo("cannot connect: other");
+        assertThat(ConnectFailure.describe(new IOException("other"))).isEqualTo("cannot connect: other");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.gateway;
 
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.GoodbyeReason;
 import io.dsfm.ratis.proto.Hello;
@@ -7,10 +8,12 @@ import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Pong;
 import io.dsfm.ratis.proto.Welcome;
+import io.dsfm.ratis.wire.ConnectFailure;
 import io.dsfm.ratis.wire.FrameDecoder;
 import io.dsfm.ratis.wire.ProtocolRange;
 import io.dsfm.ratis.wire.WireProtocol;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
@@ -38,6 +41,10 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     private final Subscriptions subscriptions;
     private final AccessGuard guard;
     private boolean handshakeDone;
+    /** Whether the client has asked for a tunnel. This node then serves no requests on the connection. */
+    private boolean isTunnelRequested;
+    /** Once set, the connection carries another member's bytes, so this node must not send frames. */
+    private boolean isTunnelOpen;
 
     ConnectionAdapter(Channel channel, FrameDecoder decoder, GatewayContext gateway) {
         this.channel = channel;
@@ -82,7 +89,9 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         if (publisher.isClosing()) {
             return;
         }
-        if (frame.hasHello()) {
+        if (isTunnelRequested) {
+            goodbye(GoodbyeReason.PROTOCOL_VIOLATION, "frame before the tunnel is open: kind=" + frame.getKindCase());
+        } else if (frame.hasHello()) {
             onHello(frame.getHello());
         } else if (!handshakeDone) {
             goodbye(GoodbyeReason.UNSUPPORTED_PROTOCOL, "first frame is not Hello: kind=" + frame.getKindCase());
@@ -149,6 +158,8 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
             goodbye(
                     GoodbyeReason.WRONG_GROUP,
                     "node belongs to another group: group=" + hello.getGroup() + ", accepted: " + welcome.getGroup());
+        } else if (!handshakeDone && !hello.getTunnelTo().isEmpty()) {
+            openTunnel(hello.getTunnelTo());
         } else {
             if (!handshakeDone) {
                 guard.admit(gateway.callers().apply(channel));
@@ -157,6 +168,30 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
             decoder.limit(WireProtocol.clientFrameBytes(gateway.limits().inputBytes()));
             sendWelcome(welcome);
         }
+    }
+
+    private void openTunnel(String address) {
+        isTunnelRequested = true;
+        HostPort member;
+        try {
+            member = gateway.node().tunnelTarget(address);
+        } catch (RefusedException e) {
+            goodbye(GoodbyeReason.NO_TUNNEL, String.valueOf(e.getMessage()));
+            return;
+        }
+        ChannelFuture connecting = Tunnel.connect(gateway.transport(), channel, member);
+        connecting.addListener(done -> {
+            if (!done.isSuccess()) {
+                goodbye(GoodbyeReason.NO_TUNNEL, ConnectFailure.describe(done.cause()));
+            } else if (channel.isActive() && !publisher.isClosing()) {
+                publisher.send(NodeFrame.newBuilder()
+                        .setWelcome(Welcome.newBuilder().setTunnel(true))
+                        .build());
+                publisher.flush();
+                isTunnelOpen = true;
+                Tunnel.open(channel, decoder, connecting.channel());
+            }
+        });
     }
 
     private void sendWelcome(Welcome welcome) {
@@ -182,7 +217,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     }
 
     private void onHandshakeTimeout() {
-        if (!handshakeDone) {
+        if (!handshakeDone && !isTunnelOpen) {
             goodbye(
                     GoodbyeReason.TIMED_OUT,
                     "handshake timed out: afterMillis="
@@ -191,6 +226,10 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     }
 
     private void goodbye(GoodbyeReason reason, String detail) {
+        if (isTunnelOpen) {
+            channel.close();
+            return;
+        }
         decoder.discardAll();
         sink.onClosed();
         publisher.goodbye(reason, detail);

@@ -72,6 +72,7 @@ public final class Gateway implements AutoCloseable {
         SendBudget budget = SendBudget.ofMemory(connections.count()::get);
         context = new GatewayContext(
                 node,
+                transport,
                 tls == null ? channel -> Caller.ANYBODY : tls::caller,
                 limits,
                 timeouts,

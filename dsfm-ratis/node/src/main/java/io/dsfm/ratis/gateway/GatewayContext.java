@@ -3,6 +3,7 @@ package io.dsfm.ratis.gateway;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.Channel;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
@@ -10,6 +11,7 @@ import java.util.function.Function;
 /**
  * The state shared by all connections of a gateway.
  *
+ * @param transport connects to other members, for tunnels
  * @param callers identifies the client of a connection after its handshake
  * @param owners each client's most recent connection, which receives its results
  * @param budget the send buffer limit across connections
@@ -17,6 +19,7 @@ import java.util.function.Function;
  */
 record GatewayContext(
         NodeService node,
+        Transport transport,
         Function<Channel, Caller> callers,
         NodeConfig.Limits limits,
         NodeConfig.Timeouts timeouts,

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.gateway;
 
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
@@ -164,4 +165,13 @@ public interface NodeService {
 
     /** Records or cancels the announcement that this node is about to be stopped. */
     default void onStopNotice(StopNotice notice) {}
+
+    /**
+     * Returns the address to which a client may have a tunnel.
+     *
+     * @throws RefusedException if it is not a member's client address, or this node opens no tunnels
+     */
+    default HostPort tunnelTarget(String address) {
+        throw new RefusedException(RefusalReason.INVALID, "that node opens no tunnels");
+    }
 }

@@ -62,6 +62,7 @@ final class NodeBackend implements NodeService {
     private final NodeConfig config;
     private final VersionChange versions;
     private final Members members;
+    private final MemberDirectory directory;
     private final RatisLog log;
     private final InputPath inputPath;
     private final Execution execution;
@@ -82,6 +83,8 @@ final class NodeBackend implements NodeService {
         this.config = parts.config;
         this.versions = parts.versions;
         this.members = parts.members;
+        this.directory =
+                new MemberDirectory(config.network(), members::all, parts.surroundings.network()::clientAddresses);
         this.log = parts.log;
         this.inputPath = parts.inputPath;
         this.execution = parts.execution;
@@ -110,8 +113,13 @@ final class NodeBackend implements NodeService {
                 .setMaxFrameBytes(WireProtocol.clientFrameBytes(config.limits().inputBytes()))
                 .setMaxInputBytes(config.limits().inputBytes())
                 .setLeader(leader())
-                .addAllMembers(members.all())
+                .addAllMembers(directory.all())
                 .build();
+    }
+
+    @Override
+    public HostPort tunnelTarget(String address) {
+        return directory.tunnelTarget(address);
     }
 
     @Override

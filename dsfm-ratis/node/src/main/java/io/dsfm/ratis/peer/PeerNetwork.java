@@ -42,6 +42,11 @@ public interface PeerNetwork extends AutoCloseable {
         return true;
     }
 
+    /** The addresses that the node declared in its last handshake. */
+    default ClientAddresses clientAddresses(String node) {
+        return ClientAddresses.UNKNOWN;
+    }
+
     /** Why the node rejected this node's handshake; empty if it accepted it or is unreachable. */
     default String refusal(String node) {
         return "";

@@ -29,6 +29,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.peer.AppendGate;
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.ElectionGuard;
 import io.dsfm.ratis.peer.GroupTime;
 import io.dsfm.ratis.peer.LeaderLease;
@@ -55,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -202,8 +204,12 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         }
         HostPort here = config.listening().raftAddress();
         InetSocketAddress bind = new InetSocketAddress(here.host(), here.port());
-        return new PeerSockets(
+        PeerSockets sockets = new PeerSockets(
                 config.group(), config.node(), membersDigest, bind, others, REPLY_TIMEOUT, tls, eventLoops);
+        sockets.declare(new ClientAddresses(
+                config.self().clientAddress().toString(),
+                Objects.toString(config.network().external().get(config.node()), "")));
+        return sockets;
     }
 
     /** Returns the hooks through which the Ratis server's RPCs pass. */

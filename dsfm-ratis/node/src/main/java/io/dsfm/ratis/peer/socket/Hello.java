@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peer.socket;
 
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.wire.ProtocolRange;
 import java.io.ByteArrayInputStream;
@@ -20,6 +21,7 @@ import java.io.UncheckedIOException;
  * @param specificationVersion its application's version
  * @param identity the group id of its data; {@link Introduction#NONE} if it has no data or is an older version
  * @param knowsChanges whether it supports membership changes
+ * @param addresses its addresses for clients
  */
 record Hello(
         String group,
@@ -29,7 +31,8 @@ record Hello(
         String application,
         int specificationVersion,
         long identity,
-        boolean knowsChanges) {
+        boolean knowsChanges,
+        ClientAddresses addresses) {
 
     /** An omitted value, which matches any other. */
     static final String UNKNOWN = "";
@@ -46,12 +49,26 @@ record Hello(
             String application,
             int specificationVersion,
             long identity) {
-        this(group, from, to, membersDigest, application, specificationVersion, identity, false);
+        this(
+                group,
+                from,
+                to,
+                membersDigest,
+                application,
+                specificationVersion,
+                identity,
+                false,
+                ClientAddresses.UNKNOWN);
     }
 
     /** The hello of a node that sends no {@link Introduction}. */
     Hello(String group, String from, String to, String membersDigest) {
         this(group, from, to, membersDigest, UNKNOWN, 0, Introduction.NONE);
+    }
+
+    Hello with(ClientAddresses own) {
+        return new Hello(
+                group, from, to, membersDigest, application, specificationVersion, identity, knowsChanges, own);
     }
 
     byte[] encode() {
@@ -70,6 +87,8 @@ record Hello(
             out.writeLong(identity);
             out.writeBoolean(knowsChanges);
             out.writeInt(VERSIONS.newest());
+            out.writeUTF(addresses.client());
+            out.writeUTF(addresses.external());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -99,7 +118,10 @@ record Hello(
         if (VERSIONS.common(spoken) == ProtocolRange.NONE) {
             throw unknown(magic, spoken);
         }
-        return new Hello(group, from, to, membersDigest, application, specificationVersion, identity, knowsChanges);
+        ClientAddresses addresses =
+                in.available() > 0 ? new ClientAddresses(in.readUTF(), in.readUTF()) : ClientAddresses.UNKNOWN;
+        return new Hello(
+                group, from, to, membersDigest, application, specificationVersion, identity, knowsChanges, addresses);
     }
 
     private static IOException unknown(int magic, ProtocolRange spoken) {

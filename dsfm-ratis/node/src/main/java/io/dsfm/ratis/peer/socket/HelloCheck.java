@@ -72,6 +72,7 @@ final class HelloCheck {
                 self.application(),
                 self.specificationVersion().getAsInt(),
                 self.identity().getAsLong(),
-                true);
+                true,
+                address.addresses());
     }
 }

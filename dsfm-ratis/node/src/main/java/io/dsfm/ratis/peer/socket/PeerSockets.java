@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peer.socket;
 
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
@@ -58,6 +59,8 @@ public final class PeerSockets implements PeerNetwork {
     private @Nullable PeerReceiver startedFor;
 
     private volatile Introduction introduction = Introduction.UNKNOWN;
+    private volatile ClientAddresses own = ClientAddresses.UNKNOWN;
+    private final Map<String, ClientAddresses> declared = new ConcurrentHashMap<>();
     private final Set<String> introduced = ConcurrentHashMap.newKeySet();
     /**
      * Each peer's newest inbound connection, if the peer accepts messages on it. Includes peers not yet known as
@@ -101,7 +104,7 @@ public final class PeerSockets implements PeerNetwork {
     private PeerLink link(String node, List<InetSocketAddress> addresses) {
         return new PeerLink(
                 node,
-                () -> HelloCheck.hello(new Hello(group, self, node, membersDigest), introduction),
+                () -> HelloCheck.hello(new Hello(group, self, node, membersDigest).with(own), introduction),
                 addresses,
                 eventLoops,
                 answerTimeoutNanos,
@@ -139,9 +142,20 @@ public final class PeerSockets implements PeerNetwork {
         introduction = node;
     }
 
+    /** Sets the addresses that this node declares in the handshake. Called before {@link #start}. */
+    public void declare(ClientAddresses addresses) {
+        own = addresses;
+    }
+
+    @Override
+    public ClientAddresses clientAddresses(String node) {
+        return node.equals(self) ? own : declared.getOrDefault(node, ClientAddresses.UNKNOWN);
+    }
+
     private void onWelcome(Hello hello, AcceptedPeer peer) {
         String from = hello.from();
         supportsChanges.put(from, hello.knowsChanges());
+        declared.put(from, hello.addresses());
         if (hello.knowsChanges()) {
             connected.put(from, peer);
             peer.channel().closeFuture().addListener(closed -> connected.remove(from, peer));

@@ -3,6 +3,7 @@ package io.dsfm.ratis.peer.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerReceiver;
@@ -63,7 +64,7 @@ final class AcceptedPeerTest {
     /** Which speaks today's protocol too, and has more to say. */
     @Test
     void welcomesANodeOfTheNextRelease() throws Exception {
-        Hello hello = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true);
+        Hello hello = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN);
         byte[] today = hello.encode();
         byte[] next = Arrays.copyOf(today, today.length + 10);
         next[today.length - 1] = 2;
