@@ -19,6 +19,9 @@ import org.junit.jupiter.api.Test;
 
 final class AcceptedPeerTest {
 
+    /** Two empty strings. */
+    private static final int NO_ADDRESSES_BYTES = 4;
+
     @Test
     void welcomesANodeWithTheSameMembers() {
         assertThat(answer(new Hello("g", "n2", "n1", "same"), "n1", "n2")).isEqualTo("welcome");
@@ -50,15 +53,24 @@ final class AcceptedPeerTest {
 
     @Test
     void aHelloWithoutADigestIsOneOfANodeThatDoesNotTell() throws Exception {
-        byte[] old = cut(new Hello("g", "n2", "n1", "").encode(), 2 + 2 + 4 + 8 + 1 + 4);
+        byte[] old = cut(new Hello("g", "n2", "n1", "").encode(), 2 + 2 + 4 + 8 + 1 + 4 + NO_ADDRESSES_BYTES);
         assertThat(Hello.decode(old)).isEqualTo(new Hello("g", "n2", "n1", Hello.UNKNOWN));
     }
 
     @Test
     void aHelloThatEndsWithTheDigestIsOneOfANodeThatDoesNotTellWhatItRuns() throws Exception {
-        byte[] old = cut(new Hello("g", "n2", "n1", "same").encode(), 2 + 4 + 8 + 1 + 4);
+        byte[] old = cut(new Hello("g", "n2", "n1", "same").encode(), 2 + 4 + 8 + 1 + 4 + NO_ADDRESSES_BYTES);
         assertThat(Hello.decode(old)).isEqualTo(new Hello("g", "n2", "n1", "same"));
         assertThat(answer(Hello.decode(old), "n1", "n2")).isEqualTo("welcome");
+    }
+
+    @Test
+    void aHelloCarriesTheAddressesForClientsUnlessItIsOlder() throws Exception {
+        Hello plain = new Hello("g", "n2", "n1", "same");
+        Hello declaring = plain.with(new ClientAddresses("n2:8000", "localhost:8102"));
+
+        assertThat(Hello.decode(declaring.encode())).isEqualTo(declaring);
+        assertThat(Hello.decode(cut(plain.encode(), NO_ADDRESSES_BYTES))).isEqualTo(plain);
     }
 
     /** Which speaks today's protocol too, and has more to say. */
@@ -67,7 +79,7 @@ final class AcceptedPeerTest {
         Hello hello = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN);
         byte[] today = hello.encode();
         byte[] next = Arrays.copyOf(today, today.length + 10);
-        next[today.length - 1] = 2;
+        next[today.length - NO_ADDRESSES_BYTES - 1] = 2;
 
         assertThat(Hello.decode(next)).isEqualTo(hello);
         assertThat(answer(Hello.decode(next), "n1", "n2")).isEqualTo("welcome");
