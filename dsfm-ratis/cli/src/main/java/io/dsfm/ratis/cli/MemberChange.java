@@ -69,8 +69,11 @@ final class MemberChange {
         }
     }
 
-    /** Counts it as progress while a learner that is about to be promoted catches up. */
+    /** Counts it as progress while the node catches up, be it for a promotion or for an addition that began earlier. */
     private void followCatchUp(Status leader) {
+        if (request.getAction() == MemberAction.ADD_MEMBER && leader.hasAdding()) {
+            group.progress().onReport(leader.getNode(), leader.getAdding());
+        }
         for (MemberStatus member : leader.getMembersList()) {
             if (request.getAction() == MemberAction.PROMOTE_MEMBER
                     && member.getNode().equals(request.getNode())

@@ -6,6 +6,7 @@ import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.File;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>can accept connections.
  * </ul>
  *
- * <p>The second condition tolerates elections and short delays. The others fail readiness immediately.
+ * <p>The second condition tolerates elections, short delays and a follower's snapshot. The others fail readiness immediately.
  *
  * <p>Threading: {@link #run} is called periodically; any thread may call the other methods, which do not block.
  */
@@ -33,6 +34,10 @@ final class Readiness implements Runnable {
 
     /** The node counts as hung after its threads have made no progress for this long. */
     private static final Duration HANG = Duration.ofSeconds(30);
+    /** A snapshot that pauses this node for longer may be hung. */
+    private static final Duration SNAPSHOT_PAUSE = Duration.ofMinutes(10);
+    /** How long a follower may take to catch up after a snapshot. */
+    private static final Duration SNAPSHOT_CATCH_UP = Duration.ofSeconds(30);
     /** How often the release thread and the disk are probed, and the lag from which a ready node mentions it. */
     private static final long PROBE_NANOS = 1_000_000_000;
     /** With less space, the node may be unable to store a vote. */
@@ -41,6 +46,7 @@ final class Readiness implements Runnable {
     private final NodeLifecycle lifecycle;
     private final RatisLog log;
     private final Execution execution;
+    private final Snapshots snapshots;
     private final RecoveryState recovery;
     private final CatchUpProtocol catchUp;
     private final @Nullable NodeTls tls;
@@ -56,6 +62,9 @@ final class Readiness implements Runnable {
     private volatile long checkedNanos = probedNanos;
     /** When this node last was not a leader with results overdue. */
     private volatile long releasingNanos = probedNanos;
+
+    /** When this node last was not paused for a snapshot. */
+    private long unpausedNanos = probedNanos;
 
     private volatile long behind;
     private volatile boolean isDiskFull;
@@ -73,6 +82,7 @@ final class Readiness implements Runnable {
         this.lifecycle = lifecycle;
         this.log = parts.log;
         this.execution = parts.execution;
+        this.snapshots = parts.snapshots;
         this.recovery = parts.recovery;
         this.catchUp = parts.peers.catchUp();
         this.tls = parts.surroundings.tls();
@@ -86,6 +96,12 @@ final class Readiness implements Runnable {
         dueSequence = recovery.watermark().sequence();
         if (!log.isLeader() || isReleasing()) {
             releasingNanos = nowNanos;
+        }
+        if (!snapshots.isPausing()) {
+            unpausedNanos = nowNanos;
+        } else if (!log.isLeader() && nowNanos - unpausedNanos < SNAPSHOT_PAUSE.toNanos()) {
+            // A paused follower still stores entries and votes.
+            catchUp.excuseExecutionUntil(nowNanos + SNAPSHOT_CATCH_UP.toNanos());
         }
         if (releaseTurn.isDone()) {
             checkedNanos = nowNanos;

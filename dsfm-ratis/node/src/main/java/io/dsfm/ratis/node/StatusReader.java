@@ -165,6 +165,7 @@ final class StatusReader {
                         .setAway(changes.isUnavailable(member.node()))
                         .setHttpAddress(Objects.toString(member.httpAddress(), "")))
                 .forEach(status::addMembers);
+        changes.adding().map(learners::of).ifPresent(status::setAdding);
         for (MemberStatus.Builder member : status.getMembersBuilderList()) {
             if (log.isLeader() && !member.getVotes() && !member.getObserver()) {
                 member.setCatchUp(learners.of(member.getNode()));
