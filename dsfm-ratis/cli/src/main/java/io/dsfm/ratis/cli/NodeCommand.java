@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         name = "node",
         description = {
             "Runs a node.",
-            "The node is up when it prints 'node ... serves clients at ...' on standard output. On SIGTERM or SIGINT it shuts down gracefully: it transfers leadership, completes the requests in flight, and exits with 0."
+            "The node first joins its group and then restores its state. It is up when it prints 'node ... serves clients at ...' on standard output. On SIGTERM or SIGINT it shuts down gracefully: it transfers leadership, completes the requests in flight, and exits with 0."
         })
 final class NodeCommand extends DsfmCommand {
 
@@ -60,7 +60,7 @@ final class NodeCommand extends DsfmCommand {
     @Option(
             names = {"--no-warm-up", "--no-rehearsal"},
             description =
-                    "Skip the warm-up, which runs the leader's code paths before the node joins. Its first failover is then a few hundred milliseconds slower. --no-rehearsal is a deprecated alias.")
+                    "Skip the warm-up, which runs the leader's code paths in the background, and create no CDS archive. The node's first failover is then a few hundred milliseconds slower. --no-rehearsal is a deprecated alias.")
     private boolean startsCold;
 
     @Option(
@@ -88,39 +88,47 @@ final class NodeCommand extends DsfmCommand {
         StoppableStart start = new StoppableStart();
         DsfmNode node = null;
         long timeoutMillis = 0; // no limit
+        BackgroundPreparation background = new BackgroundPreparation();
+        AutoCloseable stop = () -> {
+            background.cancel();
+            try (background) {
+                start.stop();
+            }
+        };
         try (NodeShutdown shutdown =
-                NodeShutdown.install(start::stop, config.timeouts().shutdown(), err())) {
+                NodeShutdown.install(stop, config.timeouts().shutdown(), err())) {
             node = start.run(() -> prepare(config));
             shutdown.exitOnUncaught();
             if (node.awaitRestored()) {
                 announce(config);
+                if (!startsCold) {
+                    NodePreparation.start(background, node, overrides.arguments(configFile));
+                }
             }
             node.awaitTermination();
         } catch (NodeFailedException e) {
             timeoutMillis = FAILED_MILLIS;
             throw e;
         } finally {
+            background.cancel();
             if (node != null) {
                 close(node, timeoutMillis);
             }
+            background.close();
         }
         return ExitCode.OK.code();
     }
 
-    /** Runs the startup checks and the warm-up, and returns the action that starts the node. */
+    /** Runs the startup checks, and returns the action that starts the node. */
     private Callable<DsfmNode> prepare(NodeConfig config)
-            throws ConfigException, DamagedDataException, NodeStartException, InterruptedException {
+            throws ConfigException, DamagedDataException, NodeStartException {
         StateMachineCatalog catalog = StateMachineCatalog.load();
         VariantCheck.Chosen chosen = VariantCheck.choose(config, configFile.toString(), catalog.providers());
-        NodeTls tls = NodeTls.load(config, configFile.toString());
-        // Checked before the warm-up, so that mistakes are reported immediately.
+        NodeTls.load(config, configFile.toString());
+        // Checked here, so that mistakes are reported before anything is created.
         ProcessorCheck.check(config);
         ListenCheck.check(config);
         DataDirectory.check(config, chosen.version(config));
-        if (!startsCold) {
-            NodePreparation.prepare(overrides.arguments(configFile), tls != null);
-            NodePreparation.run(config, tls);
-        }
         return () -> DsfmNode.launch(config, joins, catalog, Surroundings.ofSockets(config));
     }
 

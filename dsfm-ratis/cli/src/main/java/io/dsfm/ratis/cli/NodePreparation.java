@@ -3,8 +3,10 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.host.JvmFlags;
+import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.warmup.ClassArchive;
+import io.dsfm.ratis.warmup.Headroom;
 import io.dsfm.ratis.warmup.ScratchDirectory;
 import io.dsfm.ratis.warmup.Training;
 import io.dsfm.ratis.warmup.WarmUp;
@@ -20,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The steps between reading the configuration and starting a node: creating the CDS archive and warming up.
+ * The steps that make a node fast: warming up its JVM, and creating the CDS archive for its next start.
  *
- * <p>Threading: the main thread.
+ * <p>Threading: any thread; the methods block.
  */
 final class NodePreparation {
 
@@ -30,14 +32,40 @@ final class NodePreparation {
     /** The time limit of a node's warm-up. */
     private static final Duration WARM_UP = Duration.ofSeconds(1);
     /**
-     * Shorter than the training of {@code dsfm prepare}, because the group runs without this node during the training.
+     * Shorter than the training of {@code dsfm prepare}, because it competes with the running node.
      */
     private static final Duration TRAINING_LOAD = Duration.ofSeconds(10);
 
     private NodePreparation() {}
 
-    /** Creates the CDS archive if one is enabled and is missing or outdated. A failure does not prevent startup. */
-    static void prepare(List<String> config, boolean hasTls) throws InterruptedException {
+    /**
+     * Runs both steps beside a node that has started.
+     *
+     * @param arguments the options with which a training run finds the node's configuration
+     */
+    static void start(BackgroundPreparation background, DsfmNode node, List<String> arguments) {
+        NodeConfig config = node.config();
+        BackgroundPreparation.Node view = new BackgroundPreparation.Node() {
+            @Override
+            public boolean leads() {
+                return node.isLeaderReady();
+            }
+
+            @Override
+            public boolean isCaughtUp() {
+                return node.isReady();
+            }
+
+            @Override
+            public boolean isIdle() {
+                return node.isWaitingForLeader();
+            }
+        };
+        background.start(view, () -> warmUp(config), () -> createArchive(arguments, config.tls() != null));
+    }
+
+    /** Creates the CDS archive if one is enabled and is missing or outdated. */
+    private static void createArchive(List<String> config, boolean hasTls) throws InterruptedException {
         Optional<ClassArchive> archive = ClassArchive.ofThisProgram();
         if (archive.isEmpty()) {
             return;
@@ -51,7 +79,7 @@ final class NodePreparation {
             }
         } catch (IOException e) {
             LOG.info(
-                    "could not create a CDS archive, so starts take about a second longer: archive={}, {}",
+                    "could not create a CDS archive, so starts take longer: archive={}, {}",
                     archive.get().file(),
                     e.toString());
         }
@@ -71,9 +99,14 @@ final class NodePreparation {
     }
 
     /** Warms up this process, including TLS if it is configured. */
-    static void run(@Nullable NodeConfig config, @Nullable NodeTls tls) throws ConfigException, InterruptedException {
+    private static void warmUp(NodeConfig config) throws ConfigException, InterruptedException {
+        if (!Headroom.ofThisProcess().fitsWarmUp()) {
+            LOG.info("skipping the warm-up because memory is short, so this node's first failover will be slower");
+            return;
+        }
+        NodeTls tls = NodeTls.load(config, "configuration");
         try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
-            WarmUp.run(scratch(), WARM_UP, tls == null || config == null ? null : tls.amongItself(config));
+            WarmUp.run(scratch(), WARM_UP, tls == null ? null : tls.amongItself(config));
         }
     }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         name = "prepare",
         description = {
             "Creates the CDS archive or AOT cache that makes nodes start faster.",
-            "The archive is specific to this JDK and class path. An installed node creates it automatically on its first start. Run this command when building an image, or after an upgrade to keep that first start short."
+            "The archive is specific to this JDK and class path. An installed node creates it in the background after its first start. Run this command when building an image, or after an upgrade to make that first start fast too."
         })
 final class PrepareCommand extends DsfmCommand {
 

@@ -3,52 +3,49 @@ package io.dsfm.ratis.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
 
 /**
- * While open, limits all loggers but one to errors, so that the logs of warm-up nodes are not mistaken for those of the
- * real node. Does nothing at level DEBUG.
+ * While open, limits the threads of one thread group to errors, so that the logs of warm-up nodes are not mistaken for
+ * those of the real node. Does nothing at level DEBUG.
  *
- * <p>Threading: the main thread.
+ * <p>Threading: any thread.
  */
-final class QuietLogs implements AutoCloseable {
+final class QuietLogs extends TurboFilter implements AutoCloseable {
 
-    private static final List<String> NODES = List.of("io.dsfm.ratis", "org.apache.ratis");
+    private final ThreadGroup threads = Thread.currentThread().getThreadGroup();
+    private final String kept;
 
-    /** The levels to restore; null for a logger that inherited its level. */
-    private final Map<Logger, @Nullable Level> before = new LinkedHashMap<>();
+    private QuietLogs(String kept) {
+        this.kept = kept;
+    }
 
-    private QuietLogs() {}
-
-    /** Limits all loggers to errors, except {@code kept} and its descendants. */
+    /** Limits the calling thread's group and its subgroups, except in the loggers whose names start with {@code kept}. */
     static QuietLogs except(String kept) {
-        QuietLogs quiet = new QuietLogs();
-        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
-            Logger exception = context.getLogger(kept);
-            if (exception.getEffectiveLevel().isGreaterOrEqual(Level.INFO)) {
-                quiet.set(exception, exception.getEffectiveLevel());
-                for (String name : NODES) {
-                    Logger logger = context.getLogger(name);
-                    if (Level.ERROR.isGreaterOrEqual(logger.getEffectiveLevel())) {
-                        quiet.set(logger, Level.ERROR);
-                    }
-                }
-            }
+        QuietLogs quiet = new QuietLogs(kept);
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
+                && context.getLogger(kept).getEffectiveLevel().isGreaterOrEqual(Level.INFO)) {
+            context.addTurboFilter(quiet);
         }
         return quiet;
     }
 
-    private void set(Logger logger, Level level) {
-        before.put(logger, logger.getLevel());
-        logger.setLevel(level);
+    @Override
+    public FilterReply decide(
+            Marker marker, Logger logger, Level level, String format, Object[] arguments, Throwable failure) {
+        boolean isSilenced = !level.isGreaterOrEqual(Level.ERROR)
+                && threads.parentOf(Thread.currentThread().getThreadGroup())
+                && !logger.getName().startsWith(kept);
+        return isSilenced ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
 
     @Override
     public void close() {
-        before.forEach(Logger::setLevel);
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
+            context.getTurboFilterList().remove(this);
+        }
     }
 }

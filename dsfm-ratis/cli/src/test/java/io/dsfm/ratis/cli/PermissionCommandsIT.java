@@ -7,6 +7,8 @@ import io.dsfm.ratis.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What commands say to somebody who may not do what they are asked for, and their exit code. */
 @Timeout(300)
 final class PermissionCommandsIT {
+
+    private static final Pattern WARM_UP_END = Pattern.compile("warmed up|the warm-up failed|ending the warm-up");
 
     private static final String PERMISSIONS = """
             permissions:
@@ -58,11 +62,18 @@ final class PermissionCommandsIT {
                             """.formatted(node, node) + PERMISSIONS);
             group.start("n1");
             group.start("n2");
+            CommandRun submitted = run("a.feeders.example.org", "submit", "--hex", "--client-id", "7", "6869");
+            assertThat(submitted.exitCode()).as(submitted.err()).isZero();
+
             // with its warm-up, in which it talks to itself by the same rules
             Process warmed =
                     processes.start("node", "--config", group.config("n3").toString());
-            CommandRun submitted = run("a.feeders.example.org", "submit", "--hex", "--client-id", "7", "6869");
-            assertThat(submitted.exitCode()).as(submitted.err()).isZero();
+            assertThat(warmed.inputReader().readLine()).startsWith("node n3 of group echo serves clients");
+            while (warmed.isAlive()
+                    && !WARM_UP_END.matcher(processes.errors(warmed)).find()) {
+                warmed.waitFor(50, TimeUnit.MILLISECONDS);
+            }
+            assertThat(processes.errors(warmed)).contains("warmed up").doesNotContain(" WARN ", "node=warm-up-");
 
             assertRefused("query", "query", "--hex", "00");
             assertRefused("follow", "tail", "--hex", "--from", "first", "--count", "1");
@@ -83,11 +94,6 @@ final class PermissionCommandsIT {
             assertThat(foreign.err()).contains("the client id is owned by another client name: clientId=7");
             assertThat(run("ops", "snapshot").exitCode()).isZero();
             assertThat(run("ops", "status").out()).contains("for lack of permission, the last: the ");
-            assertThat(warmed.inputReader().readLine()).startsWith("node n3 of group echo serves clients");
-            String errors = processes.errors(warmed);
-            assertThat(errors.substring(0, errors.indexOf("node started"))) // later it may refuse the commands above
-                    .contains("warmed up")
-                    .doesNotContain(" WARN ");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +28,16 @@ final class QuietLogsTest {
             assertThat(node.isInfoEnabled()).isTrue();
         } finally {
             all.setLevel(before);
+        }
+    }
+
+    @Test
+    void otherThreadGroupsAreNotAffected() throws Exception {
+        FutureTask<QuietLogs> opening = new FutureTask<>(() -> QuietLogs.except(HEARD));
+        new Thread(new ThreadGroup("quiet"), opening).start();
+
+        try (QuietLogs quiet = opening.get()) {
+            assertThat(node.isWarnEnabled()).isTrue();
         }
     }
 }

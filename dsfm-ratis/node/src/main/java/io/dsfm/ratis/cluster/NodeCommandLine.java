@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Builds the command line for a child JVM that uses this JVM's Java, class path and flags, with a different heap size.
  *
- * <p>Nodes warm up before they serve. Set the system property {@value #NO_WARM_UP} to {@code true} in this process to
+ * <p>Nodes warm up after they have started. Set the system property {@value #NO_WARM_UP} to {@code true} in this process to
  * skip the warm-up, for tests and other programs where failover time does not matter.
  */
 public final class NodeCommandLine {

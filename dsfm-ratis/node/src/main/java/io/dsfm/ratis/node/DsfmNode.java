@@ -228,6 +228,16 @@ public final class DsfmNode implements AutoCloseable {
         return parts.log.isLeaderReady();
     }
 
+    /** Whether this node passes its readiness check. */
+    public boolean isReady() {
+        return parts.readiness.ready().isHealthy();
+    }
+
+    /** Whether this node has nothing to do: it knows no leader, and has executed its whole log. */
+    public boolean isWaitingForLeader() {
+        return parts.log.leaderId() == null && parts.execution.executedAll() != null;
+    }
+
     /**
      * Whether this node is eligible to campaign: at least one instance is trusted, and a leader has confirmed that the
      * log again holds every entry that the node acknowledged before it restarted. Other nodes may still reject it.

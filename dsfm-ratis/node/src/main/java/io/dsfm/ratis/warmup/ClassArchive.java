@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.DurationText;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.host.JvmFlags;
+import io.dsfm.ratis.thread.Nice;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
@@ -16,9 +17,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -44,6 +47,11 @@ public final class ClassArchive {
 
     /** The system property that names where to build an archive if the container image's own does not match. */
     private static final String REPLACEMENT = JvmFlags.ARCHIVE + "-replacement";
+
+    /** About a tenth of a contended core. At the lowest priority, the training's group would keep timing out. */
+    private static final int NICENESS = 10;
+
+    private static final Duration BACKGROUND_TIMEOUT = Duration.ofMinutes(20);
 
     private static final int HEAP_MEGABYTES = 512;
     private static final int TAIL_LINES = 3;
@@ -72,11 +80,11 @@ public final class ClassArchive {
     }
 
     /**
-     * Builds the archive at node startup, unless one exists for this JVM and these jars or another process is building
+     * Builds the archive beside a running node, at low priority, unless one exists for this JVM and these jars or another process is building
      * it.
      *
      * <p>An archive for other JVM options is kept, since nodes that share it would otherwise keep replacing it. After a
-     * failed build only {@link #make} retries, so that later starts do not lose the time again.
+     * failed build only {@link #make} retries, unless the cause was a busy machine.
      *
      * @return whether this call built the archive
      */
@@ -106,14 +114,19 @@ public final class ClassArchive {
         if (Files.isRegularFile(failure) && Files.readString(failure).equals(wanted.program())) {
             throw new IOException("an earlier attempt with these jars failed; run 'dsfm prepare' to retry and see why");
         }
-        LOG.info("building the class archive, a one-time step of up to 30 s: archive={}", file);
+        if (!Headroom.ofThisProcess().fitsTraining()) {
+            throw new IOException("too little memory to build it beside the node; run 'dsfm prepare' instead");
+        }
+        LOG.info("building the class archive in the background, for later starts: archive={}", file);
         try {
-            replace(training, wanted);
+            replace(training, wanted, true);
         } catch (IOException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("while building the class archive: " + e);
             }
-            Files.writeString(failure, wanted.program());
+            if (!(e instanceof StarvedException)) {
+                Files.writeString(failure, wanted.program());
+            }
             throw e;
         }
     }
@@ -141,7 +154,7 @@ public final class ClassArchive {
                     training.load().isZero()
                             ? "warming up for a few seconds"
                             : "training with requests for " + DurationText.format(training.load()));
-            replace(training, wanted);
+            replace(training, wanted, false);
             return true;
         }
     }
@@ -159,11 +172,17 @@ public final class ClassArchive {
         }
     }
 
-    private void replace(Training training, ArchiveOrigin wanted) throws IOException, InterruptedException {
+    private void replace(Training training, ArchiveOrigin wanted, boolean isBackground)
+            throws IOException, InterruptedException {
         Path fresh = beside(".new");
         Files.deleteIfExists(fresh);
         try {
-            train(fresh, training.command(), TIMEOUT.plus(training.load().multipliedBy(WarmUp.TRAINING_TRIES)));
+            Duration timeout = isBackground ? BACKGROUND_TIMEOUT : TIMEOUT;
+            train(
+                    fresh,
+                    training.command(),
+                    timeout.plus(training.load().multipliedBy(WarmUp.TRAINING_TRIES)),
+                    isBackground);
             DurableFile.force(fresh);
             Files.deleteIfExists(origin);
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
@@ -204,17 +223,20 @@ public final class ClassArchive {
         }
     }
 
-    private static void train(Path fresh, List<String> training, Duration timeout)
+    private static void train(Path fresh, List<String> training, Duration timeout, boolean isBackground)
             throws IOException, InterruptedException {
         Path output = Files.createTempFile("dsfm-class-archive-", ".log");
         try {
-            Process process = new ProcessBuilder(NodeCommandLine.ofTraining(fresh, HEAP_MEGABYTES, training))
+            List<String> command = new ArrayList<>(isBackground ? Nice.prefix(NICENESS) : List.of());
+            command.addAll(NodeCommandLine.ofTraining(fresh, HEAP_MEGABYTES, training));
+            Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
             try {
+                offerToOomKiller(process);
                 if (!process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS)) {
-                    throw new IOException("training timed out after " + timeout.toSeconds() + " s");
+                    throw new StarvedException("training timed out after " + timeout.toSeconds() + " s");
                 }
             } finally {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -222,11 +244,32 @@ public final class ClassArchive {
                 FileTree.delete(ScratchDirectory.of(process.toHandle()));
             }
             if (process.exitValue() != 0 || !Files.isRegularFile(fresh)) {
-                throw new IOException(
-                        "the training JVM exited with status " + process.exitValue() + ": " + summary(output));
+                String message = "the training JVM exited with status " + process.exitValue() + ": " + summary(output);
+                throw message.contains(TimeoutException.class.getName())
+                        ? new StarvedException(message)
+                        : new IOException(message);
             }
         } finally {
             Files.deleteIfExists(output);
+        }
+    }
+
+    /** Makes Linux kill the training rather than a node if memory runs out. */
+    private static void offerToOomKiller(Process process) {
+        try {
+            Files.writeString(Path.of("/proc", Long.toString(process.pid()), "oom_score_adj"), "1000");
+        } catch (IOException e) {
+            LOG.debug("cannot set the training's OOM score: {}", e.toString());
+        }
+    }
+
+    /** The training did not get enough CPU time, so a later attempt may succeed. */
+    private static final class StarvedException extends IOException {
+
+        private static final long serialVersionUID = 1;
+
+        StarvedException(String message) {
+            super(message);
         }
     }
 

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: any thread may call {@link #run}, which blocks for a few seconds.
  *
- * <p>Failure: a failed warm-up is logged, and the node starts anyway.
+ * <p>Failure: a failed warm-up is logged, and does not affect the node.
  */
 public final class WarmUp {
 
@@ -186,14 +186,14 @@ public final class WarmUp {
         return closers;
     }
 
-    /** Waits for the nodes to close. One that hangs is abandoned, so that the real node can still start. */
+    /** Waits for the nodes to close. One that hangs is abandoned. */
     private static void awaitEnd(List<Thread> closers) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
         for (Thread closer : closers) {
             TimeUnit.NANOSECONDS.timedJoin(closer, Math.max(1, deadlineNanos - System.nanoTime()));
             if (closer.isAlive()) {
                 LOG.warn(
-                        "the warm-up did not shut down within {} s, starting the node anyway; stuck at: {}",
+                        "the warm-up did not shut down within {} s; stuck at: {}",
                         CLOSE_TIMEOUT.toSeconds(),
                         Arrays.stream(closer.getStackTrace())
                                 .map(StackTraceElement::toString)

@@ -1,5 +1,5 @@
 /**
- * Warms up a fresh JVM by running the leader's code paths before the node joins its group, and builds the class
+ * Warms up a fresh JVM by running the leader's code paths beside the running node, and builds the class
  * archive.
  */
 @NullMarked

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Arrays;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClassArchiveIT {
 
     private static final String MAKING = "building the class archive";
+    private static final String NOT_MADE = "could not create a CDS archive";
     private static final String WARMING = "warming up the leader's code paths";
 
     @TempDir
@@ -98,14 +100,15 @@ final class ClassArchiveIT {
     @Test
     void aTrainingThatFailsLeavesNoArchiveAndIsRepeatedByPrepareAlone() throws Exception {
         Path cache = elsewhere.resolve("failed");
-        // too little for the write buffer of a log
+        // enough for the write buffer of one log, but not for the three of a training
         Map<String, String> starved =
-                Map.of("DSFM_CACHE", cache.toString(), "DSFM_JAVA_OPTS", "-XX:MaxDirectMemorySize=8m");
+                Map.of("DSFM_CACHE", cache.toString(), "DSFM_JAVA_OPTS", "-XX:MaxDirectMemorySize=64m");
 
         String config = "--config=" + config("failed");
 
-        assertThat(startUntil(starved, config, WARMING).output()).contains(MAKING, "the warm-up failed");
-        assertThat(startUntil(starved, config, WARMING).output())
+        assertThat(startUntil(starved, config, NOT_MADE).output())
+                .containsSubsequence("serves clients", MAKING, "the warm-up failed");
+        assertThat(startUntil(starved, config, NOT_MADE).output())
                 .contains("an earlier attempt with these jars failed")
                 .doesNotContain(MAKING);
         Run failed = run(starved, home + "/bin/dsfm", "prepare", "--training=1s");
@@ -150,10 +153,15 @@ final class ClassArchiveIT {
         Predicate<String> hasScratch =
                 said -> Stream.of(temporary.toFile().list()).anyMatch(name -> name.startsWith("dsfm-warm-up-"));
 
-        Run stopped = startUntil(environment, "--config=" + config("stopped"), hasScratch);
+        // A leader does not warm up, so that step needs a node that waits for another.
+        Path config = step.equals(MAKING) ? config("stopped") : withAbsentMember(config("waiting"));
+
+        Run stopped = startUntil(environment, "--config=" + config, hasScratch);
 
         assertThat(stopped.exitCode()).as(stopped.output()).isZero();
-        assertThat(stopped.output()).contains(step).doesNotContain("serves clients", "WARN", "ERROR", "Exception");
+        assertThat(stopped.output())
+                .containsSubsequence("serves clients", step)
+                .doesNotContain("WARN", "ERROR", "Exception");
         assertThat(temporary).isDirectoryNotContaining("glob:**/dsfm-*");
         assertThat(own).isDirectoryNotContaining("glob:**.{new,config,failed}");
     }
@@ -181,6 +189,16 @@ final class ClassArchiveIT {
                       - {node: n1, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}
                     """.formatted(
                             name, raft.getLocalPort(), clients.getLocalPort()));
+        }
+    }
+
+    private static Path withAbsentMember(Path config) throws IOException {
+        InetAddress loopback = InetAddress.getLoopbackAddress();
+        try (ServerSocket raft = new ServerSocket(0, 1, loopback);
+                ServerSocket clients = new ServerSocket(0, 1, loopback)) {
+            String member = "  - {node: n2, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}\n"
+                    .formatted(raft.getLocalPort(), clients.getLocalPort());
+            return Files.writeString(config, member, StandardOpenOption.APPEND);
         }
     }
 

@@ -1,0 +1,166 @@
+package io.dsfm.ratis.cli;
+
+import io.dsfm.ratis.thread.Daemons;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Warms up a running node's JVM and then creates the CDS archive, without ever delaying the node.
+ *
+ * <p>The warm-up waits until the node has caught up, or has nothing to do because there is no leader. It is skipped or
+ * cancelled once the node leads: requests then run the same code, and must not compete with it.
+ *
+ * <p>Threading: any thread; the steps run on their own threads.
+ */
+final class BackgroundPreparation implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(BackgroundPreparation.class);
+    private static final long POLL_MILLIS = 20;
+    /** Enough for a running group's leader to reach a node that has just started. */
+    private static final Duration LEADER_WAIT = Duration.ofSeconds(2);
+    /** How long shutdown waits for a step to delete its temporary files. */
+    private static final long CLEANUP_MILLIS = 3_000;
+
+    /** What the warm-up needs to know about the node. */
+    interface Node {
+        boolean leads();
+
+        boolean isCaughtUp();
+
+        /** Whether the node knows no leader and has executed its whole log. */
+        boolean isIdle();
+    }
+
+    /** Work that ends soon after an interrupt. */
+    @FunctionalInterface
+    interface Step {
+        void run() throws Exception;
+    }
+
+    private final Duration leaderWait;
+    private @Nullable Thread thread;
+    private boolean isCancelled;
+
+    BackgroundPreparation() {
+        this(LEADER_WAIT);
+    }
+
+    BackgroundPreparation(Duration leaderWait) {
+        this.leaderWait = leaderWait;
+    }
+
+    /** Starts the steps, unless {@link #cancel} was called. The warm-up gets a thread group of its own. */
+    synchronized void start(Node node, Step warmUp, Step archive) {
+        if (isCancelled) {
+            return;
+        }
+        thread = Daemons.named("prepare")
+                .newThread(() -> attempt(() -> {
+                    if (awaitQuietMoment(node)) {
+                        warmUpUnlessLeading(node, warmUp);
+                    }
+                    archive.run();
+                }));
+        thread.start();
+    }
+
+    /** Returns false if the node has become the leader instead. */
+    private boolean awaitQuietMoment(Node node) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (true) {
+            boolean isQuiet =
+                    node.isCaughtUp() || System.nanoTime() - startNanos >= leaderWait.toNanos() && node.isIdle();
+            if (node.leads()) { // read last, since a leader is caught up too
+                return false;
+            }
+            if (isQuiet) {
+                return true;
+            }
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        }
+    }
+
+    private static void warmUpUnlessLeading(Node node, Step warmUp) throws InterruptedException {
+        WarmUpThreads threads = new WarmUpThreads();
+        Thread warming = new Thread(threads, () -> attempt(warmUp), "warm-up");
+        warming.start();
+        try {
+            while (warming.isAlive() && !node.leads()) {
+                warming.join(POLL_MILLIS);
+            }
+            if (warming.isAlive()) {
+                LOG.info("ending the warm-up early, because this node has become the leader");
+            }
+        } finally {
+            warming.interrupt();
+            awaitCleanup(warming);
+            threads.isOver = true;
+        }
+    }
+
+    private static void awaitCleanup(Thread warming) throws InterruptedException {
+        try {
+            warming.join();
+        } catch (InterruptedException e) {
+            warming.join(); // cancelled while the warm-up was already ending
+            throw e;
+        }
+    }
+
+    /** Keeps an uncaught exception in the warm-up's nodes from terminating the process. */
+    private static final class WarmUpThreads extends ThreadGroup {
+        /** Threads that outlive the warm-up belong to pools that the real node uses too. */
+        private volatile boolean isOver;
+
+        WarmUpThreads() {
+            super("warm-up");
+        }
+
+        @Override
+        public void uncaughtException(Thread failed, Throwable failure) {
+            if (isOver) {
+                super.uncaughtException(failed, failure);
+            } else {
+                LOG.debug("a thread of the warm-up failed: thread={}", failed.getName(), failure);
+            }
+        }
+    }
+
+    private static void attempt(Step step) {
+        try {
+            step.run();
+        } catch (InterruptedException e) {
+            // cancelled; the thread ends here
+        } catch (Exception | Error e) {
+            LOG.warn("a background preparation step failed, which does not affect the node: {}", e.toString());
+        }
+    }
+
+    /** Cancels the steps without waiting for them. */
+    synchronized void cancel() {
+        if (!isCancelled && thread != null) {
+            thread.interrupt();
+        }
+        isCancelled = true;
+    }
+
+    /** Cancels the steps, and waits briefly for them to clean up. */
+    @Override
+    public void close() {
+        Thread started;
+        synchronized (this) {
+            cancel();
+            started = thread;
+        }
+        try {
+            if (started != null) {
+                started.join(CLEANUP_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

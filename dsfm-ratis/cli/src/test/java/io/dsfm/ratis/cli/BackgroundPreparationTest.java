@@ -1,0 +1,117 @@
+package io.dsfm.ratis.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+final class BackgroundPreparationTest {
+
+    private final BlockingQueue<String> steps = new LinkedBlockingQueue<>();
+    private final BackgroundPreparation preparation = new BackgroundPreparation(Duration.ZERO);
+    private final FakeNode node = new FakeNode();
+
+    private static final class FakeNode implements BackgroundPreparation.Node {
+        private final Semaphore polls = new Semaphore(0);
+        private volatile boolean leads;
+        private volatile boolean isCaughtUp;
+        private volatile boolean isIdle;
+
+        @Override
+        public boolean leads() {
+            polls.release();
+            return leads;
+        }
+
+        @Override
+        public boolean isCaughtUp() {
+            return isCaughtUp;
+        }
+
+        @Override
+        public boolean isIdle() {
+            return isIdle;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        preparation.close();
+    }
+
+    @Test
+    void warmsUpOnceTheNodeHasCaughtUpAndThenCreatesTheArchive() throws Exception {
+        preparation.start(node, () -> steps.add("warm-up"), () -> steps.add("archive"));
+        node.polls.acquire(3);
+        assertThat(steps).isEmpty();
+
+        node.isCaughtUp = true;
+
+        assertThat(steps.take()).isEqualTo("warm-up");
+        assertThat(steps.take()).isEqualTo("archive");
+    }
+
+    @Test
+    void aLeaderSkipsTheWarmUp() throws Exception {
+        node.leads = true;
+        node.isCaughtUp = true;
+
+        preparation.start(node, () -> steps.add("warm-up"), () -> steps.add("archive"));
+
+        assertThat(steps.take()).isEqualTo("archive");
+    }
+
+    @Test
+    void winningAnElectionEndsTheWarmUp() throws Exception {
+        node.isIdle = true;
+        preparation.start(node, this::endless, () -> steps.add("archive"));
+        assertThat(steps.take()).isEqualTo("begun");
+
+        node.leads = true;
+
+        assertThat(steps.take()).isEqualTo("cleaned up");
+        assertThat(steps.take()).isEqualTo("archive");
+    }
+
+    @Test
+    void closingEndsTheWarmUpAndCreatesNoArchive() throws Exception {
+        node.isCaughtUp = true;
+        preparation.start(node, this::endless, () -> steps.add("archive"));
+        assertThat(steps.take()).isEqualTo("begun");
+
+        preparation.close();
+
+        assertThat(steps.take()).isEqualTo("cleaned up");
+        assertThat(steps).isEmpty();
+    }
+
+    @Test
+    void aFailedWarmUpStillLeadsToTheArchive() throws Exception {
+        node.isCaughtUp = true;
+
+        preparation.start(
+                node,
+                () -> {
+                    throw new OutOfMemoryError("planted");
+                },
+                () -> steps.add("archive"));
+
+        assertThat(steps.take()).isEqualTo("archive");
+    }
+
+    private void endless() throws InterruptedException {
+        steps.add("begun");
+        try {
+            new CountDownLatch(1).await();
+        } finally {
+            steps.add("cleaned up");
+        }
+    }
+}
