@@ -98,6 +98,7 @@ public final class InjectedBugs {
         addRelease(all);
         addExecution(all);
         addStates(all);
+        addRestore(all);
         addQueries(all);
         addVersions(all);
         return all;
@@ -329,6 +330,57 @@ public final class InjectedBugs {
                 return false;
             }
         });
+    }
+
+    private static void addRestore(Map<String, Rules> all) {
+        all.put(
+                "a restoring node campaigns as if it had executed its log",
+                new Rules() {
+                    @Override
+                    public long appliedIndexWhileRestoring(EntryId snapshot, EntryId lastLog) {
+                        return lastLog.index();
+                    }
+                }.in(FaultProfile.RESTORE));
+        all.put(
+                "a restoring node campaigns as if it had restored its snapshot",
+                new Rules() {
+                    @Override
+                    public long appliedIndexWhileRestoring(EntryId snapshot, EntryId lastLog) {
+                        return snapshot.index();
+                    }
+                }.in(FaultProfile.RESTORE));
+        all.put(
+                "a restoring node counts for covered",
+                new Rules() {
+                    @Override
+                    public EntryId executedWhileRestoring(EntryId lastLog) {
+                        return lastLog;
+                    }
+                }.in(FaultProfile.RESTORE));
+        all.put(
+                "a restoring node votes by Raft's rule alone",
+                new Rules() {
+                    @Override
+                    public VoteRule.Verdict voteWhileRestoring(VoteRule rule, long appliedIndex, EntryId lastLog) {
+                        return VoteRule.Verdict.GRANTED;
+                    }
+                }.in(FaultProfile.RESTORE));
+        all.put(
+                "a restoring node does not ask what a candidate has executed",
+                new Rules() {
+                    @Override
+                    public VoteRule.Verdict voteWhileRestoring(VoteRule rule, long appliedIndex, EntryId lastLog) {
+                        return rule.decide(appliedIndex == VoteRule.UNFIT ? appliedIndex : lastLog.index(), lastLog);
+                    }
+                }.in(FaultProfile.RESTORE));
+        all.put(
+                "entries that arrive during the restore are not executed",
+                new Rules() {
+                    @Override
+                    public long replaysThrough(long lastIndexAtStart, long lastIndex) {
+                        return Math.min(lastIndexAtStart, lastIndex);
+                    }
+                }.in(FaultProfile.RESTORE));
     }
 
     private static void addQueries(Map<String, Rules> all) {

@@ -39,6 +39,9 @@ final class Checker {
 
     private final Simulation simulation;
     private final Map<EntryId, Long> digests = new HashMap<>();
+    /** Bits of the nodes that have ever executed an entry. */
+    private final Map<EntryId, Integer> executedBy = new HashMap<>();
+
     private final TreeMap<Long, Final> finals = new TreeMap<>();
     private final Map<Long, Long> sequences = new HashMap<>();
     private final ArrayDeque<Released>[] released;
@@ -60,6 +63,8 @@ final class Checker {
     int settled;
     int elections;
     int halts;
+    int votesWhileRestoring;
+    int commitsNeedingRestoring;
 
     @SuppressWarnings({"unchecked", "rawtypes"})
     Checker(Simulation simulation, int nodes) {
@@ -84,6 +89,33 @@ final class Checker {
     void onExecuted(EntryId id, long digest) {
         Long known = digests.putIfAbsent(id, digest);
         require(known == null || known == digest || areDisksBroken, "one log, two states", id);
+    }
+
+    void onExecutedBy(int node, EntryId id) {
+        executedBy.merge(id, 1 << node, (before, added) -> before | added);
+    }
+
+    /** A result is final only if a majority has its entry on disk, or has executed it. */
+    private void requireCommittedOrCovered(SimNode node, EntryId id) {
+        if (simulation.scenario.rules.faults() == Rules.FaultProfile.MEMBERS
+                || simulation.scenario.rules.faults() == Rules.FaultProfile.EMPTIED) {
+            return; // the majority that counted may no longer exist
+        }
+        int flushedBy = 0;
+        int restoring = 0;
+        for (int i = 0; i < simulation.disks.length; i++) {
+            SimLog log = simulation.disks[i].log;
+            flushedBy |= log.holds(id) && log.flushedIndex >= id.index() ? 1 << i : 0;
+            restoring |= simulation.nodes[i] != null && simulation.nodes[i].host.isRestoring() ? 1 << i : 0;
+        }
+        SimMembers members = node.voters.members();
+        boolean isCommitted = members.isMajority(flushedBy);
+        require(
+                isCommitted || members.isMajority(executedBy.getOrDefault(id, 0)),
+                "a result is final that is neither committed nor executed by a majority",
+                node.id,
+                id);
+        commitsNeedingRestoring += isCommitted && !members.isMajority(flushedBy & ~restoring) ? 1 : 0;
     }
 
     // Release
@@ -250,6 +282,7 @@ final class Checker {
         }
         if (known == null) {
             requireHeldByLaterLeaders(node, id);
+            requireCommittedOrCovered(node, id);
         }
     }
 
@@ -269,6 +302,7 @@ final class Checker {
 
     /** A vote was given in earnest. */
     void onVote(SimNode voter, Wire.VoteRequest request) {
+        votesWhileRestoring += voter.host.isRestoring() ? 1 : 0;
         requireCovers(voter, voter.disk.trulyKnown, request.appliedIndex());
     }
 
@@ -293,7 +327,7 @@ final class Checker {
                     result,
                     node.disk.log.last());
             require(
-                    node.claimedIndex >= result.id.index(),
+                    Math.min(node.claimedIndex, node.executedWhenStood) >= result.id.index(),
                     "a new leader has not executed a result that left",
                     node.id,
                     result);

@@ -38,7 +38,9 @@ public class Rules {
         /** Nodes get votes and lose them; results leave as covered. */
         MEMBERS,
         /** The group changes the version of the application, and back; results leave as covered. */
-        UPGRADE
+        UPGRADE,
+        /** Nodes restart often and take long to restore their snapshots, while they store entries and vote. */
+        RESTORE
     }
 
     private FaultProfile faults = FaultProfile.ANY;
@@ -131,6 +133,26 @@ public class Rules {
     /** Whether nothing is taken for committed, or shown, while a snapshot is loaded. */
     public boolean holdsWhileLoading() {
         return true;
+    }
+
+    /** The applied index with which a node campaigns while it restores its snapshot. */
+    public long appliedIndexWhileRestoring(EntryId snapshot, EntryId lastLog) {
+        return VoteRule.UNFIT;
+    }
+
+    /** The entry that a node reports as executed while it restores its snapshot. */
+    public EntryId executedWhileRestoring(EntryId lastLog) {
+        return EntryId.NONE;
+    }
+
+    /** The verdict of a voter that is restoring its snapshot. */
+    public VoteRule.Verdict voteWhileRestoring(VoteRule rule, long appliedIndex, EntryId lastLog) {
+        return rule.decide(appliedIndex, lastLog);
+    }
+
+    /** The last index that instances execute from the log after the restore. */
+    public long replaysThrough(long lastIndexAtStart, long lastIndex) {
+        return lastIndex;
     }
 
     /** Where a log ends that has nothing behind its snapshot. */

@@ -22,6 +22,8 @@ final class Scenario {
     final int flushPercent;
     /** Whether most faults are elections for no reason. */
     final boolean isStormy;
+    /** Whether a node joins before it has restored its snapshot. Otherwise the restore takes no time. */
+    final boolean isRestoreSlow;
     /** Whether a power cut may lose what was flushed. */
     final boolean isDiskLying;
     /** Whether a power cut may leave entries that were not flushed. */
@@ -42,7 +44,8 @@ final class Scenario {
         this.rules = rules;
         Rules.FaultProfile faults = rules.faults();
         boolean isAny = faults == Rules.FaultProfile.ANY;
-        isStormy = faults == Rules.FaultProfile.STORM || isAny && random.nextInt(4) == 0;
+        isRestoreSlow = faults == Rules.FaultProfile.RESTORE;
+        isStormy = faults == Rules.FaultProfile.STORM || (isAny || isRestoreSlow) && random.nextInt(4) == 0;
         boolean isSmall = random.nextInt(10) < 7;
         nodes = isSmall && faults != Rules.FaultProfile.MEMBERS ? 3 : 5;
         int kind = random.nextInt(10);
@@ -51,10 +54,11 @@ final class Scenario {
         } else {
             boolean isCommitted = faults == Rules.FaultProfile.BAD_DISKS
                     || isStormy && kind < 2
+                    || isRestoreSlow && kind < 5
                     || faults == Rules.FaultProfile.EMPTIED && kind < 6;
             level = isCommitted ? ReleaseLevel.COMMITTED : ReleaseLevel.COVERED;
         }
-        int shape = isAny ? random.nextInt(10) : 0;
+        int shape = isAny || isRestoreSlow ? random.nextInt(10) : 0;
         instances = shape < 3 ? 1 : shape < 8 ? 2 : 3;
         policy = shape < 6
                 ? ReleasePolicy.EARLIEST
@@ -74,7 +78,7 @@ final class Scenario {
                 || faults == Rules.FaultProfile.MEMBERS;
         flushPercent = 5 + random.nextInt(isSlowDisk ? 15 : 95);
         isDiskLying = faults == Rules.FaultProfile.BAD_DISKS
-                || isAny && level == ReleaseLevel.COMMITTED && random.nextInt(3) == 0;
+                || (isAny || isRestoreSlow) && level == ReleaseLevel.COMMITTED && random.nextInt(3) == 0;
         isTorn = faults == Rules.FaultProfile.TORN;
         isAcknowledgementRecorded = random.nextBoolean();
     }

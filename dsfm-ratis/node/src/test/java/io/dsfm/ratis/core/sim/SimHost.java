@@ -13,6 +13,7 @@ import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.core.VoteRule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +37,8 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
     /** What was asked for each request, by client and number. */
     private final Map<Long, ReleaseLevel> levels = new HashMap<>();
 
+    private final long lastIndexAtStart;
+    private boolean isRestoring;
     private long truncations;
     final SimQueries queries;
     /** A snapshot that was installed and is not loaded yet. */
@@ -61,8 +64,44 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
             instances[i] = new SimInstance(i, this, checker, machine, rules.replica(machine, node.id));
         }
         queries = new SimQueries(node, this);
-        reset(disk.snapshot);
+        lastIndexAtStart = disk.log.last().index();
+        isRestoring = scenario.isRestoreSlow && disk.snapshot.last().index() > 0;
+        if (isRestoring) {
+            reset(SimSnapshot.INITIAL);
+            tail.restart(disk.snapshot.last());
+        } else {
+            reset(disk.snapshot);
+        }
         readLog();
+    }
+
+    /** Whether the node tracks its log, but has yet to restore the snapshot with which it started. */
+    boolean isRestoring() {
+        return isRestoring;
+    }
+
+    /** Completes the restore, unless a snapshot from the leader has superseded it. */
+    void restore() {
+        if (!isRestoring || loading != null) {
+            return;
+        }
+        verify(); // only what the log has is fed
+        restoreState(disk.snapshot);
+        long throughIndex =
+                scenario.rules.replaysThrough(lastIndexAtStart, tail.newest().index());
+        for (SimInstance instance : instances) {
+            feed(instance, disk.snapshot.last().index(), throughIndex);
+        }
+        isRestoring = false;
+    }
+
+    /** The highest index that any instance's state includes, whatever the node believes. */
+    long trulyExecutedIndex() {
+        long executed = 0;
+        for (SimInstance instance : instances) {
+            executed = Math.max(executed, instance.replica.lastIndex());
+        }
+        return executed;
     }
 
     private void readLog() {
@@ -80,7 +119,7 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
     }
 
     boolean isLoading() {
-        return loading != null;
+        return loading != null || isRestoring;
     }
 
     /** Loads what was installed, if anything was. */
@@ -88,6 +127,7 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
         SimSnapshot snapshot = loading;
         if (snapshot != null) {
             loading = null;
+            isRestoring = false;
             reset(snapshot);
             if (scenario.rules.readsLogAfterLoading()) {
                 readLog();
@@ -98,11 +138,15 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
     /** The node's state is that of a snapshot, whatever it was. */
     private void reset(SimSnapshot snapshot) {
         truncations++;
+        tail.restart(snapshot.last());
+        restoreState(snapshot);
+    }
+
+    private void restoreState(SimSnapshot snapshot) {
         queries.onReplaced();
         for (SimInstance instance : instances) {
             instance.rebuild(instance.machine, instance.replica, snapshot);
         }
-        tail.restart(snapshot.last());
         arbiter.restart(snapshot.position(), truncations);
         gate.restart(snapshot.executed(), snapshot.sequence(), snapshot.position());
         checker.onRestart(node.id, snapshot.position());
@@ -149,7 +193,7 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
 
     /** This node, the leader, knows that entries up to here are committed, whatever of them it was given to apply. */
     void onDurable(long index) {
-        if (loading == null) {
+        if (!isLoading()) {
             gate.onCommitted(index);
         }
     }
@@ -175,6 +219,9 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
             }
             onAppended(entry);
             tail.commit(entry.id());
+        }
+        if (isRestoring) {
+            return;
         }
         // As on a node: of what carries inputs; of others nothing is seen.
         gate.onCommitted(tail.committed().index());
@@ -214,7 +261,7 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
 
     /** Rebuilds an instance that is not trusted, from the snapshot and the log behind it. */
     void rebuild(int ordinal) {
-        if (arbiter.isTrusted(ordinal) || loading != null) {
+        if (arbiter.isTrusted(ordinal) || isLoading()) {
             return;
         }
         // Only what the log has is fed.
@@ -259,7 +306,7 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
 
     /** Has some instance write a snapshot of what it has executed, or publishes what was written, if it is committed by now. */
     void snapshotIfPossible() {
-        if (loading != null) {
+        if (isLoading()) {
             return;
         }
         Written waiting = written;
@@ -325,6 +372,19 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
         return false;
     }
 
+    /** The applied index with which the node campaigns. */
+    long candidacyIndex() {
+        if (isRestoring) {
+            return scenario.rules.appliedIndexWhileRestoring(disk.snapshot.last(), disk.log.last());
+        }
+        return isFit() ? appliedIndex() : VoteRule.UNFIT;
+    }
+
+    /** Tells the checker that an instance of this node has executed an entry. */
+    void onExecuted(EntryId id) {
+        checker.onExecutedBy(node.id, id);
+    }
+
     /** What the node has executed of its log; entries of other kinds count with the one before. */
     long appliedIndex() {
         long applied = 0;
@@ -347,6 +407,9 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
 
     /** The newest entry that is in the log and executed by some instance. */
     EntryId lastExecuted() {
+        if (isRestoring) {
+            return scenario.rules.executedWhileRestoring(disk.log.last());
+        }
         EntryId last = EntryId.NONE;
         for (SimInstance instance : instances) {
             if (arbiter.isTrusted(instance.ordinal) && !instance.isToRevert()) {

@@ -51,6 +51,7 @@ final class SimInstance {
         if (batch.index() > host.committedIndex()) {
             replica.mark();
         }
+        host.onExecuted(new EntryId(batch.term(), batch.index())); // even in part: earlier inputs have outcomes
         try {
             replica.execute(batch, out::add);
         } catch (ExecutionException e) {

@@ -56,6 +56,7 @@ final class SimNode {
     /** What it said of itself when it stood, and what it was told of before. */
     long claimedIndex;
 
+    long executedWhenStood;
     Watermark knownWhenStood = Watermark.NONE;
 
     private final long[] nextIndex;
@@ -78,6 +79,10 @@ final class SimNode {
         ackedTick = new long[scenario.nodes];
         commitIndex = disk.snapshot.last().index();
         host = new SimHost(this, disk);
+        if (host.isRestoring()) {
+            EntryId snapshot = disk.snapshot.executed();
+            learn(new Watermark(snapshot.term(), snapshot.index(), 0));
+        }
         votes.onLog(lastLog());
         resetTimer();
     }
@@ -136,6 +141,9 @@ final class SimNode {
         }
         if (simulation.isSoon()) {
             host.load();
+        }
+        if (host.isRestoring() && simulation.isRestoreOver()) {
+            host.restore();
         }
         host.apply(commitIndex);
         host.tick();
@@ -205,7 +213,8 @@ final class SimNode {
             return;
         }
         EntryId last = disk.log.last();
-        claimedIndex = votes.candidacyIndex(host.isFit() ? host.appliedIndex() : VoteRule.UNFIT, lastLog());
+        claimedIndex = votes.candidacyIndex(host.candidacyIndex(), lastLog());
+        executedWhenStood = host.trulyExecutedIndex();
         resetTimer();
         if (preVoteFirst) {
             role = Role.PRE_CANDIDATE;
@@ -232,7 +241,7 @@ final class SimNode {
                 && voters.votes()
                 && (voters.members().voters() >> from & 1) != 0
                 && request.last().compareTo(disk.log.last()) >= 0
-                && votes.decide(request.appliedIndex(), request.last()) == Verdict.GRANTED;
+                && decide(request) == Verdict.GRANTED;
         if (isGranted && !request.isPreVote()) {
             disk.votedFor = from;
             resetTimer();
@@ -240,6 +249,12 @@ final class SimNode {
         }
         simulation.send(
                 id, from, new Wire.Vote(disk.term, request.isPreVote(), request.term(), isGranted, votes.watermark()));
+    }
+
+    private Verdict decide(Wire.VoteRequest request) {
+        return host.isRestoring()
+                ? scenario.rules.voteWhileRestoring(votes, request.appliedIndex(), request.last())
+                : votes.decide(request.appliedIndex(), request.last());
     }
 
     private void onVote(int from, Wire.Vote vote) {
@@ -406,7 +421,7 @@ final class SimNode {
         if (index <= log.last().index()) {
             if (index <= commitIndex) {
                 throw new IllegalStateException(
-                        "the log is cut below the commit point: node=" + id + ", entry=" + entry.id());
+                        "the log was truncated below the commit index: node=" + id + ", entry=" + entry.id());
             }
             log.truncateFrom(index);
         }

@@ -106,6 +106,10 @@ final class Simulation {
             live();
             return;
         }
+        if (scenario.isRestoreSlow && random.nextInt(12) == 0) {
+            snapshotOrRestart(random.nextInt(nodes.length));
+            return;
+        }
         int choice = random.nextInt(1000);
         SimNode node = nodes[random.nextInt(nodes.length)];
         if (choice < scenario.faultsPerMille) {
@@ -156,6 +160,18 @@ final class Simulation {
             if (node.role == SimNode.Role.LEADER && random.nextInt(8) == 0) {
                 node.changeVote(random.nextInt(nodes.length));
             }
+        }
+    }
+
+    private void snapshotOrRestart(int target) {
+        SimNode node = nodes[target];
+        if (node == null) {
+            start(target);
+        } else if (disks[target].snapshot.last().index() > 0 && random.nextInt(12) == 0) {
+            crash(target, false);
+            start(target);
+        } else {
+            node.host.snapshotIfPossible();
         }
     }
 
@@ -402,6 +418,11 @@ final class Simulation {
         return isCalm || random.nextInt(3) == 0;
     }
 
+    /** Whether a restore ends at this tick. Most outlast an election timeout. */
+    boolean isRestoreOver() {
+        return random.nextInt(isCalm ? 4 : 15) == 0;
+    }
+
     // Clients
 
     boolean isLost() {
@@ -487,7 +508,9 @@ final class Simulation {
             }
         }
         for (SimNode node : nodes) {
-            if (node.host.gate.unsettled() > 0 || node.disk.membership.status() != JoinStatus.FULL) {
+            if (node.host.gate.unsettled() > 0
+                    || node.host.isRestoring()
+                    || node.disk.membership.status() != JoinStatus.FULL) {
                 return false;
             }
         }
@@ -509,6 +532,7 @@ final class Simulation {
                 text.append(", watermark=").append(node.votes.watermark());
                 text.append(", waiting=").append(node.host.gate.waiting());
                 text.append(", unsettled=").append(node.host.gate.unsettled());
+                text.append(", isRestoring=").append(node.host.isRestoring());
                 text.append(", isFit=").append(node.host.isFit());
             }
         }

@@ -94,6 +94,20 @@ final class SimulationTest {
         assertThat(other.checker.results()).isEqualTo(one.checker.results());
     }
 
+    @Test
+    void restoringNodesVoteAndCompleteQuorums() {
+        long votes = 0;
+        long commits = 0;
+        for (long seed = 1; seed <= 400; seed++) {
+            Simulation simulation = new Simulation(seed, new Rules().in(FaultProfile.RESTORE));
+            simulation.run();
+            votes += simulation.checker.votesWhileRestoring;
+            commits += simulation.checker.commitsNeedingRestoring;
+        }
+        assertThat(votes).isGreaterThan(10);
+        assertThat(commits).isGreaterThan(10);
+    }
+
     /** A simulation in which nothing happens finds nothing. */
     @Test
     void theGroupsHaveEventfulLives() {
