@@ -46,7 +46,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Instance {{ $labels.variant }} on node {{ $labels.node }} of group {{ $labels.group }} has not recovered
-          description: The instance was quarantined, and is still being rebuilt or keeps failing. See the node's log for the cause.
+          description: The instance is still restoring its state, or was quarantined and is being rebuilt or keeps failing. See the node's log for the cause.
 
       - alert: DsfmNodeNotReady
         expr: dsfm_ready == 0

@@ -1,4 +1,5 @@
 import io.dsfm.ratis.client.ClientOptions;
+import java.util.concurrent.CompletionException;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.cluster.ClusterOptions;
@@ -72,7 +73,9 @@ public final class Restarts {
             submit(0);
             System.out.printf(Locale.ROOT, "failover: %.3f s%n", secondsSince(startNanos));
             leader.awaitExit();
+            CompletableFuture<Double> joined = timeUntilInQuorum(leader);
             time("restart until caught up", () -> restart(leader));
+            System.out.printf(Locale.ROOT, "restart until it counts for the quorum: %.2f s%n", joined.join());
         }
     }
 
@@ -97,6 +100,29 @@ public final class Restarts {
             LockSupport.parkNanos(PAUSE_NANOS);
         } while (!seconds.isDone());
         System.out.printf(Locale.ROOT, "%s: %.2f s, slowest result %.3f s%n", what, seconds.join(), slowest);
+    }
+
+    /** A follower's commit index never exceeds what it has fsynced and acknowledged. */
+    private CompletableFuture<Double> timeUntilInQuorum(NodeProcess node) {
+        submit(0);
+        long missed = cluster.awaitLeader(TIMEOUT).status().orElseThrow().getCommitIndex();
+        long startNanos = System.nanoTime();
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    while (commitIndex(node) < missed && secondsSince(startNanos) < TIMEOUT.toSeconds()) {
+                        LockSupport.parkNanos(POLL_NANOS);
+                    }
+                    return secondsSince(startNanos);
+                },
+                task -> new Thread(task).start());
+    }
+
+    private static long commitIndex(NodeProcess node) {
+        try (NodeClient admin = NodeClient.connect(node.clientAddress(), node.config().group(), TIMEOUT)) {
+            return admin.status().join().getCommitIndex();
+        } catch (CompletionException e) {
+            return -1; // not listening yet
+        }
     }
 
     private static void snapshot(NodeProcess node) {

@@ -108,6 +108,9 @@ final class FaultDrill extends Scenario {
     }
 
     private void observe(String name, InstanceStatus instance) {
+        if (instance.getState().equals("restoring")) {
+            return; // its node has restarted, which is not a quarantine
+        }
         boolean isTrusted = instance.getState().equals(TRUSTED);
         if (!isTrusted && quarantinedSince.putIfAbsent(name, System.nanoTime()) == null) {
             event(name + " is quarantined");

@@ -58,7 +58,7 @@ public enum NodeMetric {
             "instance.trusted.",
             "dsfm_instance_trusted",
             Kind.GAUGE,
-            "1 if the instance is trusted, 0 while it is quarantined or being rebuilt.",
+            "1 if the instance is trusted, 0 while it is restoring, quarantined or being rebuilt.",
             "variant"),
     INSTANCE_SEQUENCE(
             "instance.sequence.",

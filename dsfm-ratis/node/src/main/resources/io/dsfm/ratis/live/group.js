@@ -80,7 +80,7 @@ class Card {
       const line = this.instances.children[i];
       const trusted = instance.state === "trusted" || instance.state === "";
       const share = all ? gained[i] / all : 0;
-      line.classList.toggle("bad", !trusted);
+      line.classList.toggle("bad", !trusted && instance.state !== "restoring");
       line.dataset.state = instance.state;
       line.querySelector(".race").firstChild.textContent = instance.variant;
       line.querySelector(".race").lastChild.textContent = !trusted ? instance.state

@@ -36,7 +36,9 @@ export function changes(before, after) {
       const name = `${instance.variant} on ${node.node}`;
       const quarantined = instance.quarantines > old.quarantines; // use the counter, since the quarantine may already be over
       if (quarantined) add("bad", `${name} was quarantined: its outputs are not released`, `${instance.variant} quarantined`);
-      if (instance.state === "trusted" && (quarantined || old.state !== "trusted")) {
+      if (instance.state === "trusted" && !quarantined && old.state === "restoring") {
+        add("good", `${name} has restored its state`, `${instance.variant} restored`);
+      } else if (instance.state === "trusted" && (quarantined || old.state !== "trusted")) {
         add("good", `${name} was rebuilt and is trusted again`, `${instance.variant} trusted`);
       }
     });
