@@ -13,6 +13,7 @@ import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.harness.report.ReportFiles;
+import io.dsfm.ratis.jar.Variants;
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -402,7 +402,7 @@ final class DemoCommand implements Callable<Integer> {
 
     private static Map<String, Supplier<StateMachine>> knownVariants() {
         Map<String, Supplier<StateMachine>> known = new TreeMap<>();
-        for (StateMachineProvider provider : ServiceLoader.load(StateMachineProvider.class)) {
+        for (StateMachineProvider provider : Variants.all()) {
             if (provider.application().equals(MatchingApplication.NAME)) {
                 known.put(provider.variant(), provider::create);
             }

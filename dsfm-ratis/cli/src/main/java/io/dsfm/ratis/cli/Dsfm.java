@@ -1,11 +1,12 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.host.JvmFlags;
+import io.dsfm.ratis.jar.ApplicationClassPath;
 import io.dsfm.ratis.wire.AddressCache;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -64,6 +65,8 @@ public final class Dsfm implements Runnable {
     /** Runs one command and exits with its exit code. */
     public static void main(String[] arguments) {
         AddressCache.shorten();
+        System.setProperty(JvmFlags.OWN_LOG, Boolean.toString(true));
+        JulBridge.install();
         System.exit(commandLine(System.getenv(), System.in, arguments)
                 .setOut(StandardOutput.text())
                 .execute(arguments));
@@ -92,7 +95,7 @@ public final class Dsfm implements Runnable {
 
     private static void addProvided(CommandLine commandLine) {
         try {
-            for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
+            for (CommandProvider provider : ApplicationClassPath.ofProcess().services(CommandProvider.class)) {
                 commandLine.addSubcommand(provider.command());
             }
         } catch (ServiceConfigurationError | LinkageError e) {
@@ -130,6 +133,15 @@ public final class Dsfm implements Runnable {
             LogLevel.configure(environment, node ? "INFO" : "WARN");
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+        }
+        if (parsed.hasSubcommand()) {
+            // A command that the application adds may look up its own services and resources.
+            ClassLoader loader =
+                    parsed.subcommand().commandSpec().userObject().getClass().getClassLoader();
+            ApplicationClassPath.ofProcess()
+                    .loader()
+                    .filter(own -> own.equals(loader))
+                    .ifPresent(Thread.currentThread()::setContextClassLoader);
         }
         try {
             return new CommandLine.RunLast().execute(parsed);

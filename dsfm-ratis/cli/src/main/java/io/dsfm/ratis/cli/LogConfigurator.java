@@ -1,17 +1,24 @@
 package io.dsfm.ratis.cli;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import ch.qos.logback.core.status.StatusUtil;
+import io.dsfm.ratis.jar.ApplicationClassPath;
 import java.net.URL;
-import java.util.Objects;
+import java.util.Map;
 
 /**
- * Configures Logback from {@code log.xml}, unless the program has its own {@code logback.xml}. DSFM's jars contain no
- * {@code logback.xml}, because it could override the application's.
+ * Configures Logback to write to standard error, unless the program or the application has its own {@code logback.xml}.
+ * The configuration is code rather than XML, so that it follows the libraries when the build relocates them.
  *
  * <p>Threading: the thread that creates the first logger.
  */
@@ -23,20 +30,72 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
      */
     static final int AFTER_FILES = (ConfiguratorRank.NOMINAL + ConfiguratorRank.FALLBACK) / 2;
 
+    private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level [%thread] %logger{0} %msg%n";
+
+    /** The levels of Ratis's loggers, unless the environment sets one for all. */
+    private static final Map<String, Level> RATIS = Map.of(
+            // Ratis logs every election, request and file at INFO. The node logs what an operator needs itself.
+            "org.apache.ratis", Level.WARN,
+            // Logs exceptions that it then throws; the caller already reports startup failures.
+            "org.apache.ratis.util.LifeCycle", Level.OFF,
+            // Logs a stack trace for every rejected snapshot chunk; the node logs a rate-limited summary.
+            "org.apache.ratis.server.impl.SnapshotInstallationHandler", Level.OFF,
+            // Logs a stack trace if the target of a leadership transfer is down; the node logs one line instead.
+            "org.apache.ratis.server.impl.TransferLeadership", Level.ERROR,
+            // The plain Ratis client in the benchmark logs an error for every request that it retries.
+            "org.apache.ratis.client.impl.OrderedAsync", Level.OFF);
+
     /** Called by Logback, through {@link java.util.ServiceLoader}. */
     public LogConfigurator() {}
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
-        URL file = Objects.requireNonNull(LogConfigurator.class.getResource("log.xml"), "log.xml");
+        URL own = ApplicationClassPath.ofProcess()
+                .loader()
+                .map(loader -> loader.getResource("logback.xml"))
+                .orElse(null);
+        if (own == null) {
+            useDefaults(context);
+        } else if (!tryRead(own, context)) {
+            context.reset();
+            useDefaults(context);
+            context.getLogger(LogConfigurator.class)
+                    .warn(
+                            "the application's log configuration has errors, using the default; custom appenders and encoders must be in lib/: file={}",
+                            own);
+        }
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    private static boolean tryRead(URL file, LoggerContext context) {
         JoranConfigurator reader = new JoranConfigurator();
         reader.setContext(context);
         try {
             reader.doConfigure(file);
+            return new StatusUtil(context).isErrorFree(0);
         } catch (JoranException e) {
-            addError("cannot read the log configuration: file=" + file, e);
-            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+            return false; // Logback prints the reason
         }
-        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    private static void useDefaults(LoggerContext context) {
+        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+        encoder.setContext(context);
+        encoder.setPattern(PATTERN);
+        encoder.start();
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        appender.setContext(context);
+        appender.setName("STDERR");
+        appender.setTarget("System.err"); // standard output is reserved for results
+        appender.setEncoder(encoder);
+        appender.start();
+
+        Logger root = context.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.setLevel(Level.toLevel(LogLevel.current(), Level.INFO));
+        root.addAppender(appender);
+        String ratis = System.getProperty(LogLevel.RATIS_VARIABLE, System.getenv(LogLevel.RATIS_VARIABLE));
+        RATIS.forEach((name, level) -> context.getLogger(name).setLevel(Level.toLevel(ratis, level)));
+        // In-process channels log a stack trace if the peer's event loop has already stopped.
+        context.getLogger("io.netty.channel.local.LocalChannel").setLevel(Level.ERROR);
     }
 }

@@ -6,7 +6,7 @@ import java.util.Set;
 
 /**
  * Sets the log level from the environment or the command's default. This must happen before the first logger is
- * created, which is when {@code log.xml} reads it.
+ * created, which is when {@link LogConfigurator} reads it.
  *
  * <p>Threading: the main thread.
  */
@@ -14,15 +14,20 @@ final class LogLevel {
 
     static final String VARIABLE = "DSFM_LOG_LEVEL";
 
-    /** Read by {@code log.xml}. Validated here, because Logback treats an unknown level as DEBUG. */
+    /** The variable that sets the level of Ratis's loggers. */
     static final String RATIS_VARIABLE = "DSFM_RATIS_LOG_LEVEL";
 
-    /** The system property that {@code log.xml} reads. */
+    /** The system property that holds the level. */
     private static final String PROPERTY = "dsfm.log.level";
 
     private static final Set<String> LEVELS = Set.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF");
 
     private LogLevel() {}
+
+    /** Returns the level in effect, which is INFO if none was set. */
+    static String current() {
+        return System.getProperty(PROPERTY, "INFO").toUpperCase(Locale.ROOT);
+    }
 
     /**
      * Sets the level, unless it is already set.

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.jar.ApplicationClassPath;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Path;
@@ -38,7 +39,10 @@ final class NewerClass {
         String name = matcher.group(1);
         int needed = Integer.parseInt(matcher.group(2)) - VERSION_ZERO;
         int present = Runtime.version().feature();
-        return location(name, Thread.currentThread().getContextClassLoader().getResource(name + ".class"))
+        ClassLoader loader = ApplicationClassPath.ofProcess()
+                .loader()
+                .orElse(Thread.currentThread().getContextClassLoader());
+        return location(name, loader.getResource(name + ".class"))
                 + " needs Java "
                 + needed + ", but this is Java " + present + " from " + System.getProperty("java.home")
                 + "; accepted: a jar compiled with '--release " + present + "', or JAVA_HOME pointing to JDK " + needed;

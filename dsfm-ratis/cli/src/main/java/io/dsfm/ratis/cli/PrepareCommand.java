@@ -46,7 +46,7 @@ final class PrepareCommand extends DsfmCommand {
                 .orElseThrow(
                         () -> new CommandException(
                                 ExitCode.USAGE,
-                                "a CDS archive cannot be used: DSFM_CACHE is 'off', there is no home directory, DSFM_CLASSPATH contains a directory, or the JVM options name another archive"));
+                                "a CDS archive cannot be used: DSFM_CACHE is 'off', there is no home directory, or the JVM options name another archive"));
         NodeConfig config = overrides.readIfGiven(configFile);
         boolean hasTls = config != null && NodeTls.load(config, String.valueOf(configFile)) != null;
         if (!NodePreparation.isProfiled() && spec.commandLine().getParseResult().hasMatchedOption("--training")) {

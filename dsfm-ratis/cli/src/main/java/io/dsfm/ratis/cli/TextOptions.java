@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -78,7 +78,7 @@ final class TextOptions {
     private static List<StateMachineProvider> providers() throws CommandException {
         List<StateMachineProvider> providers = new ArrayList<>();
         try {
-            ServiceLoader.load(StateMachineProvider.class).forEach(providers::add);
+            providers.addAll(Variants.all());
         } catch (ServiceConfigurationError | LinkageError e) {
             throw new CommandException(
                     ExitCode.USAGE,

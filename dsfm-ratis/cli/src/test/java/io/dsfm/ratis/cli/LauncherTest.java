@@ -288,9 +288,9 @@ final class LauncherTest {
     }
 
     @Test
-    void putsTheUsersJarsInFront() throws Exception {
+    void keepsTheUsersJarsOffTheClassPath() throws Exception {
         assertThat(dsfm(Map.of("DSFM_CLASSPATH", "/mine.jar:/other"), "node").out)
-                .contains("<-cp></mine.jar:/other:" + home);
+                .contains("<-Ddsfm.classpath=/mine.jar:/other>", "<-cp><" + home);
     }
 
     @Test
@@ -340,8 +340,8 @@ final class LauncherTest {
         Map<String, String> withFolder = new HashMap<>(cached);
         withFolder.put("DSFM_CLASSPATH", folder.toString());
         assertThat(dsfm(withFolder, "node").out)
-                .as("it can be made of jars alone")
-                .doesNotContain("rchive");
+                .as("it does not depend on the application")
+                .contains("<-XX:SharedArchiveFile=" + first + ">");
 
         java("17.0.16");
         assertThat(archive(dsfm(cached, "node").out)).isNotEqualTo(first);

@@ -17,6 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -110,12 +113,19 @@ final class Terminal implements AutoCloseable {
         Path home = Files.createDirectories(directory.resolve("dsfm"));
         Files.copy(LAUNCHER, home.resolve("dsfm"));
         Path lib = Files.createDirectories(home.resolve("lib"));
+        List<String> folders = new ArrayList<>();
         for (String entry : classPath().split(File.pathSeparator, -1)) {
             Path path = Path.of(entry).toAbsolutePath();
             if (Files.isRegularFile(path)) {
                 Files.createSymbolicLink(lib.resolve(path.getFileName()), path);
+            } else if (Files.isDirectory(path) && !path.endsWith("test-classes")) {
+                folders.add(path.toUri().toString());
             }
         }
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, String.join(" ", folders));
+        new JarOutputStream(Files.newOutputStream(lib.resolve("unpackaged.jar")), manifest).close();
         Path mvn = Files.createDirectories(directory.resolve("tools")).resolve("mvn");
         Files.writeString(mvn, """
                 #!/bin/bash
@@ -133,19 +143,12 @@ final class Terminal implements AutoCloseable {
 
     /** Every command between marks, with ports that are free in the place of those that the sample has, and cold nodes. */
     private String session(List<Command> commands) throws IOException {
-        List<String> folders = Stream.of(classPath().split(File.pathSeparator, -1))
-                .map(entry -> Path.of(entry).toAbsolutePath())
-                .filter(path -> Files.isDirectory(path) && !path.endsWith("test-classes"))
-                .map(Path::toString)
-                .toList();
         StringBuilder script = new StringBuilder();
         script.append("export PATH='").append(directory.resolve("tools")).append("':$PATH\n");
         script.append("export JAVA_HOME='")
                 .append(System.getProperty("java.home"))
                 .append("'\n");
-        script.append("export DSFM_CLASSPATH='")
-                .append(String.join(":", folders))
-                .append("'\n");
+        script.append("export DSFM_CLASSPATH= DSFM_CACHE=off\n");
         script.append("export DSFM_JAVA_OPTS='").append(CHEAP).append("'\n");
         String ports = changePorts();
         for (int i = 0; i < commands.size(); i++) {

@@ -2,6 +2,7 @@ package io.dsfm.ratis.config;
 
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -143,7 +144,7 @@ public final class VariantCheck {
     }
 
     private void add(StateMachineProvider provider) {
-        String where = provider.getClass().getName();
+        String where = Variants.classOf(provider).getName();
         requireLabel(where, "application", provider.application());
         requireLabel(where, "variant", provider.variant());
         requireVersion(where, provider);
@@ -154,7 +155,7 @@ public final class VariantCheck {
                     where,
                     "variant",
                     "'" + provider.variant() + "' of '" + provider.application() + "' is also provided by "
-                            + earlier.getClass().getName(),
+                            + Variants.classOf(earlier).getName(),
                     "one provider for each variant"));
         }
     }

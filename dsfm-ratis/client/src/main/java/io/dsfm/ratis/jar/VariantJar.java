@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A variant loaded from its own jar. Each {@link #open} creates a new class loader with separate static state, which is
- * unloaded once the variant is unreachable.
+ * unloaded once the variant is unreachable. Variants on the {@link ApplicationClassPath} get the same wrapper.
  *
  * <p>Threading: thread-safe.
  */
@@ -26,7 +26,7 @@ public final class VariantJar implements StateMachineProvider {
     private final StateMachineProvider provider;
     private final ContextLoader contextLoader;
 
-    private VariantJar(StateMachineProvider provider, ContextLoader contextLoader) {
+    VariantJar(StateMachineProvider provider, ContextLoader contextLoader) {
         this.provider = provider;
         this.contextLoader = contextLoader;
     }
@@ -57,7 +57,7 @@ public final class VariantJar implements StateMachineProvider {
             return new VariantJar(found, contextLoader);
         } catch (ServiceConfigurationError | LinkageError e) {
             throw new IOException(
-                    "a provider in the jar cannot be loaded; the jar must include all dependencies except the DSFM API: jar="
+                    "a provider in the jar cannot be loaded; the jar must include all dependencies except the DSFM API and SLF4J: jar="
                             + path + ", " + (e instanceof LinkageError ? e : e.getMessage()),
                     e);
         } finally {
@@ -89,6 +89,10 @@ public final class VariantJar implements StateMachineProvider {
             all.add(each.application() + "/" + each.variant());
         }
         return found.size() == 1 ? found.get(0) : null;
+    }
+
+    Class<?> providerClass() {
+        return provider.getClass();
     }
 
     @Override

@@ -16,11 +16,9 @@ final class VariantLoader extends URLClassLoader {
     }
 
     /**
-     * Exposes only the JDK and the state machine API. The rest of the class path, including its services, is hidden.
+     * Exposes only the JDK and the {@link SharedClasses}. The rest of the class path, including its services, is hidden.
      */
     private static final class SharedLoader extends ClassLoader {
-
-        private static final String API = StateMachineProvider.class.getPackageName();
 
         static {
             registerAsParallelCapable();
@@ -32,8 +30,7 @@ final class VariantLoader extends URLClassLoader {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
-            int end = name.lastIndexOf('.');
-            if (end < 0 || !name.substring(0, end).equals(API)) {
+            if (!SharedClasses.isApi(name) && !SharedClasses.isLogging(name)) {
                 throw new ClassNotFoundException(name);
             }
             return Class.forName(name, false, StateMachineProvider.class.getClassLoader());

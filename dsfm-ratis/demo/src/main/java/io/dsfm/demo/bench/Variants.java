@@ -5,7 +5,6 @@ import io.dsfm.ratis.bench.Subject;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -19,7 +18,7 @@ final class Variants {
 
     private static SortedSet<String> known(String application) {
         SortedSet<String> known = new TreeSet<>();
-        for (StateMachineProvider provider : ServiceLoader.load(StateMachineProvider.class)) {
+        for (StateMachineProvider provider : io.dsfm.ratis.jar.Variants.all()) {
             if (provider.application().equals(application)) {
                 known.add(provider.variant());
             }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.cluster;
 import static java.util.stream.Collectors.joining;
 
 import io.dsfm.ratis.host.JvmFlags;
+import io.dsfm.ratis.jar.ApplicationClassPath;
 import io.dsfm.ratis.thread.Processors;
 import java.io.File;
 import java.lang.management.ManagementFactory;
@@ -41,6 +42,7 @@ public final class NodeCommandLine {
             "-Dcom.sun.management",
             "-Dsurefire",
             "-Ddsfm.bench.",
+            "-D" + ApplicationClassPath.PROPERTY + "=",
             "-D" + JvmFlags.ARCHIVE,
             "-Djava.security.manager");
 
@@ -127,6 +129,7 @@ public final class NodeCommandLine {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(inherited());
+        command.addAll(ApplicationClassPath.ofProcess().jvmOptions());
         JvmFlags.required(Runtime.version().feature()).stream()
                 .filter(flag -> !command.contains(flag))
                 .forEach(command::add);

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.host;
 
+import io.dsfm.ratis.jar.ApplicationClassPath;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -49,7 +50,23 @@ public final class JvmFlags {
     private static final Pattern OTHER_ARCHIVE = Pattern.compile(
             "-Xshare.*|-XX:.*(SharedArchive|ArchiveClasses|SharedClassList|LoadedClassList|DynamicDump|AOT).*");
 
+    /** The system property that tells the shaded jars to log as the command line does, not to a surrounding program. */
+    public static final String OWN_LOG = "dsfm.log.own";
+
+    /** The system properties with which the command line sets up logging. */
+    private static final List<String> LOGGING = List.of(OWN_LOG, "dsfm.log.level", "java.util.logging.config.class");
+
     private JvmFlags() {}
+
+    /** Returns the flags that give a host process this process's application and log level. */
+    public static List<String> ofApplication() {
+        return Stream.concat(
+                        ApplicationClassPath.ofProcess().jvmOptions().stream(),
+                        LOGGING.stream()
+                                .filter(name -> System.getProperty(name) != null)
+                                .map(name -> "-D" + name + "=" + System.getProperty(name)))
+                .toList();
+    }
 
     /** Returns the flags that DSFM needs on this Java version. */
     public static List<String> required(int javaVersion) {

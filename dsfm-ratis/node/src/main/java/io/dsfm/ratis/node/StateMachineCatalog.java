@@ -1,11 +1,10 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.node.NodeStartException.Kind;
 import io.dsfm.statemachine.StateMachineProvider;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceConfigurationError;
-import java.util.ServiceLoader;
 
 /**
  * The state machine variants that a node can run.
@@ -22,21 +21,20 @@ public final class StateMachineCatalog {
     }
 
     /**
-     * Creates a catalog of all providers that {@link ServiceLoader} finds on the class path.
+     * Creates a catalog of all providers that {@link java.util.ServiceLoader} finds on the class path,
+     * including {@code DSFM_CLASSPATH} if the launcher started this program.
      *
      * @throws NodeStartException if a registered provider cannot be loaded
      */
     public static StateMachineCatalog load() throws NodeStartException {
-        List<StateMachineProvider> found = new ArrayList<>();
         try {
-            ServiceLoader.load(StateMachineProvider.class).forEach(found::add);
+            return new StateMachineCatalog(Variants.all());
         } catch (ServiceConfigurationError | LinkageError e) {
             throw new NodeStartException(
                     Kind.CONFIGURATION,
                     "a state machine provider cannot be loaded: " + (e instanceof LinkageError ? e : e.getMessage()),
                     e);
         }
-        return new StateMachineCatalog(found);
     }
 
     /** The providers, in discovery order. */

@@ -71,6 +71,7 @@ final class HostCommand {
         List<String> command = new ArrayList<>();
         command.add(ProcessOptions.program(home).toString());
         command.addAll(JvmFlags.required(version(java)));
+        command.addAll(JvmFlags.ofApplication());
         command.add(EXIT_ON_OOM);
         command.addAll(SILENT);
         if (isBackground) {

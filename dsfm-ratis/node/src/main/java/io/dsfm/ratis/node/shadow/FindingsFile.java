@@ -7,6 +7,7 @@ import com.google.protobuf.StringValue;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.proto.VersionComparison;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayOutputStream;
@@ -81,7 +82,7 @@ final class FindingsFile {
     }
 
     private static void addOrigin(MessageDigest digest, StateMachineProvider provider) throws IOException {
-        CodeSource source = provider.getClass().getProtectionDomain().getCodeSource();
+        CodeSource source = Variants.classOf(provider).getProtectionDomain().getCodeSource();
         if (source == null) {
             return; // loaded by the bootstrap class loader
         }
