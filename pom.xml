@@ -35,6 +35,7 @@
         <module>dsfm-ratis/client</module>
         <module>dsfm-ratis/node</module>
         <module>dsfm-ratis/cli</module>
+        <module>dsfm-ratis/shaded</module>
         <module>dsfm-ratis/bench</module>
         <module>dsfm-ratis</module>
         <module>dsfm-ratis/bom</module>
@@ -102,8 +103,10 @@
         <install-plugin.version>3.1.4</install-plugin.version>
         <jar-plugin.version>3.5.1</jar-plugin.version>
         <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+        <moditect-plugin.version>1.2.2.Final</moditect-plugin.version>
         <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
         <resources-plugin.version>3.5.0</resources-plugin.version>
+        <shade-plugin.version>3.6.2</shade-plugin.version>
         <site-plugin.version>3.22.0</site-plugin.version>
         <source-plugin.version>3.4.0</source-plugin.version>
         <spotless-plugin.version>3.11.0</spotless-plugin.version>
@@ -145,22 +148,22 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
-                <artifactId>dsfm-cli</artifactId>
+                <artifactId>dsfm-cli-unshaded</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
-                <artifactId>dsfm-client</artifactId>
+                <artifactId>dsfm-client-unshaded</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
-                <artifactId>dsfm-node</artifactId>
+                <artifactId>dsfm-node-unshaded</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
-                <artifactId>dsfm-node</artifactId>
+                <artifactId>dsfm-node-unshaded</artifactId>
                 <version>${project.version}</version>
                 <type>test-jar</type>
                 <scope>test</scope>

@@ -13,7 +13,7 @@
 
     <artifactId>dsfm-ratis</artifactId>
     <name>DSFM on Apache Ratis</name>
-    <description>Aggregates the client, node and CLI, for programs that depend on the former single jar.</description>
+    <description>Aggregates the unshaded client, node and CLI, for programs that depend on the former single jar.</description>
 
     <properties>
         <java.module.name>io.dsfm.ratis</java.module.name>
@@ -22,15 +22,15 @@
     <dependencies>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-cli</artifactId>
+            <artifactId>dsfm-cli-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-client</artifactId>
+            <artifactId>dsfm-client-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node</artifactId>
+            <artifactId>dsfm-node-unshaded</artifactId>
         </dependency>
         <!-- The architecture test runs here, and needs all modules on its class path. -->
         <dependency>

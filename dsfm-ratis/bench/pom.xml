@@ -22,11 +22,11 @@
     <dependencies>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-client</artifactId>
+            <artifactId>dsfm-client-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node</artifactId>
+            <artifactId>dsfm-node-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
@@ -83,7 +83,7 @@
         <!-- Runs the nodes under test. -->
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-cli</artifactId>
+            <artifactId>dsfm-cli-unshaded</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

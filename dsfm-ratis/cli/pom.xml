@@ -11,8 +11,8 @@
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
-    <artifactId>dsfm-cli</artifactId>
-    <name>DSFM command line</name>
+    <artifactId>dsfm-cli-unshaded</artifactId>
+    <name>DSFM command line, unshaded</name>
     <description>The dsfm command line: runs and administers nodes, replays logs, and creates projects.</description>
 
     <properties>
@@ -23,11 +23,11 @@
     <dependencies>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-client</artifactId>
+            <artifactId>dsfm-client-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node</artifactId>
+            <artifactId>dsfm-node-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
@@ -59,7 +59,7 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node</artifactId>
+            <artifactId>dsfm-node-unshaded</artifactId>
             <type>test-jar</type>
             <scope>test</scope>
         </dependency>

@@ -11,8 +11,8 @@
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
-    <artifactId>dsfm-client</artifactId>
-    <name>DSFM client</name>
+    <artifactId>dsfm-client-unshaded</artifactId>
+    <name>DSFM client, unshaded</name>
     <description>Submits inputs and queries to a replicated state machine and subscribes to its results.</description>
 
     <properties>

@@ -32,15 +32,15 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-cli</artifactId>
+            <artifactId>dsfm-cli-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-client</artifactId>
+            <artifactId>dsfm-client-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node</artifactId>
+            <artifactId>dsfm-node-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>

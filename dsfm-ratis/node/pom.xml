@@ -11,8 +11,8 @@
         <relativePath>../../pom.xml</relativePath>
     </parent>
 
-    <artifactId>dsfm-node</artifactId>
-    <name>DSFM node</name>
+    <artifactId>dsfm-node-unshaded</artifactId>
+    <name>DSFM node, unshaded</name>
     <description>Runs deterministic state machines on Raft groups, using Apache Ratis.</description>
 
     <properties>
@@ -24,7 +24,7 @@
     <dependencies>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-client</artifactId>
+            <artifactId>dsfm-client-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>

@@ -26,7 +26,7 @@
     <dependencies>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-cli</artifactId>
+            <artifactId>dsfm-cli-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>

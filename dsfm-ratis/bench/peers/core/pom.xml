@@ -31,7 +31,7 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-client</artifactId>
+            <artifactId>dsfm-client-unshaded</artifactId>
             <exclusions>
                 <exclusion>
                     <groupId>*</groupId>
@@ -41,7 +41,7 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node</artifactId>
+            <artifactId>dsfm-node-unshaded</artifactId>
             <exclusions>
                 <exclusion>
                     <groupId>*</groupId>

@@ -24,11 +24,11 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-client</artifactId>
+            <artifactId>dsfm-client-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-node</artifactId>
+            <artifactId>dsfm-node-unshaded</artifactId>
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>

@@ -8,7 +8,7 @@ import picocli.CommandLine.IVersionProvider;
 /** Reports the DSFM version, from the Maven metadata in this jar, and the JVM version. */
 final class JarVersion implements IVersionProvider {
 
-    private static final String FILE = "/META-INF/maven/io.dsfm/dsfm-cli/pom.properties";
+    private static final String FILE = "/META-INF/maven/io.dsfm/dsfm-cli-unshaded/pom.properties";
 
     @Override
     public String[] getVersion() throws IOException {

@@ -1,0 +1,206 @@
+package io.dsfm.system;
+
+import static io.dsfm.system.Workspace.entries;
+import static io.dsfm.system.Workspace.freePort;
+import static io.dsfm.system.Workspace.older;
+import static io.dsfm.system.Workspace.path;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The published client, node and command line work inside a program that has other versions of their libraries. */
+final class ShadedJarsIT {
+
+    private static final String ON_MODULE_PATH = """
+            package program;
+
+            import io.dsfm.ratis.client.*;
+
+            public final class Program {
+                public static void main(String[] arguments) throws Exception {
+                    System.out.println(io.dsfm.ratis.proto.Status.newBuilder().setTerm(7).build().toString());
+                    var options = ClientOptions.builder(arguments[0]).deadline(java.time.Duration.ofMillis(300)).build();
+                    try (GroupClient client = GroupClient.connect(options)) {
+                        System.out.println(client.submit(new byte[1]).handle((result, failure) -> failure).get());
+                    }
+                }
+            }
+            """;
+
+    private static final String EMBEDDING = """
+            import io.dsfm.ratis.client.*;
+            import io.dsfm.ratis.cluster.*;
+            import io.dsfm.ratis.config.*;
+            import io.dsfm.ratis.node.*;
+            import io.dsfm.statemachine.*;
+            import java.io.*;
+            import java.net.URI;
+            import java.nio.ByteBuffer;
+            import java.nio.file.*;
+            import java.time.Duration;
+            import java.util.List;
+
+            public final class Program implements StateMachineProvider, StateMachine {
+                public String application() { return "echo"; }
+                public String variant() { return "plain"; }
+                public int specificationVersion() { return 1; }
+                public StateMachine create() { return new Program(); }
+                public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+                    outputs.reply(com.google.protobuf.Any.class.getSuperclass().getSimpleName().getBytes());
+                }
+                public byte[] query(ByteBuffer query) { return new byte[0]; }
+                public void writeSnapshot(OutputStream out) {}
+                public void restoreSnapshot(InputStream in) {}
+                public long digest() { return 0; }
+
+                static void submit(String where, ClientOptions.Builder options) {
+                    try (GroupClient client = GroupClient.connect(options.deadline(Duration.ofMinutes(2)).build())) {
+                        System.out.println(where + ": " + new String(client.submit(new byte[1]).join().reply()));
+                    }
+                }
+
+                static String get(String url) throws IOException {
+                    try (InputStream in = URI.create(url).toURL().openStream()) {
+                        return new String(in.readAllBytes());
+                    }
+                }
+
+                public static void main(String[] arguments) throws Exception {
+                    try (DsfmNode node = DsfmNode.start(NodeConfigReader.read(Path.of("n1.yaml")), StateMachineCatalog.load())) {
+                        submit("embedded", ClientOptions.builder(arguments[0]));
+                        System.out.println(get(arguments[1] + "/metrics") + get(arguments[1] + "/uplot.js").length());
+                    }
+                    System.out.println(io.dsfm.ratis.wire.SocketTransport.INSTANCE.clientChannel());
+                    var variants = List.of(List.of("plain"), List.of("plain"));
+                    try (LocalCluster cluster = LocalCluster.start(ClusterOptions.of("echo", Path.of("cluster"), variants))) {
+                        submit("cluster", ClientOptions.builder(cluster.clientAddresses()));
+                        Files.copy(cluster.awaitLeader(Duration.ofMinutes(1)).logFile(), Path.of("leader.log"));
+                    }
+                }
+            }
+            """;
+
+    private Workspace workspace;
+    private Path api;
+    private Path client;
+    private Path node;
+    private Path cli;
+
+    @BeforeEach
+    void findJars(@TempDir Path directory) throws IOException {
+        workspace = new Workspace(directory);
+        api = Workspace.jars(Workspace.LIB, "dsfm-statemachine-api.*").get(0);
+        client = shaded("client");
+        node = shaded("node");
+        cli = shaded("cli");
+    }
+
+    private static Path shaded(String module) throws IOException {
+        return Workspace.jars(Path.of("../shaded", module, "target"), "dsfm-.*(?<!sources|javadoc)")
+                .get(0);
+    }
+
+    @Test
+    void holdEveryClassOnceAndUnderDsfmsName() throws IOException {
+        List<String> classes = new ArrayList<>();
+        for (Path jar : List.of(client, node, cli)) {
+            List<String> entries = entries(jar);
+            assertThat(entries).contains("META-INF/LICENSE", "META-INF/THIRD-PARTY.txt");
+            assertThat(entries.stream().filter(name -> name.matches("META-INF/(services|native)/.+")))
+                    .allMatch(name -> name.matches(".*/(lib)?io.dsfm.*"));
+            entries.stream()
+                    .filter(name ->
+                            !name.endsWith("/") && !name.startsWith("META-INF/") && !name.equals("module-info.class"))
+                    .forEach(classes::add);
+        }
+        assertThat(classes.stream().filter(name -> !name.matches("(io/dsfm/|dsfm-).*")))
+                .isEmpty();
+        assertThat(classes.stream().distinct().count()).isEqualTo(classes.size());
+    }
+
+    /** Fails if a module gains a library that its shaded jar does not include. */
+    @Test
+    void lackNothingThatDsfmUses() {
+        StringWriter missing = new StringWriter();
+        PrintWriter out = new PrintWriter(missing);
+        ToolProvider.findFirst("jdeps")
+                .orElseThrow()
+                .run(
+                        out,
+                        out,
+                        "--missing-deps",
+                        "-include",
+                        "io\\.dsfm\\.ratis\\..*",
+                        "-cp",
+                        path(api, client),
+                        node.toString(),
+                        cli.toString());
+
+        assertThat(missing.toString().lines().filter(line -> line.startsWith(" ") && !line.contains("org.jspecify")))
+                .isEmpty();
+    }
+
+    @Test
+    void theClientIsAModuleThatNeedsOnlyTheApi() throws Exception {
+        Path classes = workspace.compile(
+                "-p",
+                path(api, client),
+                workspace.write("module-info.java", "module program { requires io.dsfm.client; }"),
+                workspace.write("program/Program.java", ON_MODULE_PATH));
+
+        assertThat(workspace.java(
+                        "-p", path(classes, api, client), "-m", "program/program.Program", "127.0.0.1:" + freePort()))
+                .contains("term: 7", "RefusedException", "connection refused")
+                .doesNotContain("SLF4J");
+    }
+
+    @Test
+    void aProgramEmbedsANodeAndRunsALocalCluster() throws Exception {
+        String own = path(older("protobuf-java"), older("slf4j-api"), older("slf4j-simple"));
+        String dsfm = path(api, client, node, cli);
+        workspace.write("classes/META-INF/services/io.dsfm.statemachine.StateMachineProvider", "Program");
+        workspace.write("classes/logback.xml", "<configuration><root level='OFF'/></configuration>");
+        Path classes = workspace.compile("-cp", own + ":" + dsfm, workspace.write("Program.java", EMBEDDING));
+        String clients = "127.0.0.1:" + freePort();
+        String http = "127.0.0.1:" + freePort();
+        workspace.write("n1.yaml", """
+                group: echo
+                node: n1
+                data-directory: data
+                application: echo
+                variants: [plain]
+                members:
+                  - {node: n1, raft-address: '127.0.0.1:%d', client-address: '%s', http-address: '%s'}
+                """.formatted(freePort(), clients, http));
+
+        String output = workspace.java(
+                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
+                "-Ddsfm.no-warm-up=true",
+                "-cp",
+                own + ":" + path(workspace.incompatibleLibraries("slf4j"), classes) + ":" + dsfm,
+                "Program",
+                clients,
+                "http://" + http);
+
+        assertThat(output)
+                .contains("embedded: GeneratedMessageV3", "cluster: GeneratedMessageV3", "dsfm_")
+                .contains("INFO io.dsfm.ratis.", "INFO org.apache.ratis.")
+                .doesNotContain("SLF4J", "not found");
+        if (System.getProperty("os.name").equals("Linux")) {
+            assertThat(output).as("the native library loads").contains("EpollSocketChannel");
+        }
+        assertThat(Files.readString(workspace.directory().resolve("leader.log")))
+                .contains("this node leads")
+                .doesNotContain("RaftServer", "SLF4J", "|-");
+    }
+}
