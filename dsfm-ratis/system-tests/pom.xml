@@ -94,7 +94,7 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-dependency-plugin</artifactId>
                         <executions>
-                            <!-- Older versions of DSFM's libraries, for the applications that tests build. -->
+                            <!-- Older versions of DSFM's libraries, and SBE's generator, for the applications that tests build. -->
                             <execution>
                                 <id>copy-older-libraries</id>
                                 <phase>pre-integration-test</phase>
@@ -119,6 +119,12 @@
                                             <groupId>org.slf4j</groupId>
                                             <artifactId>slf4j-simple</artifactId>
                                             <version>1.7.36</version>
+                                        </artifactItem>
+                                        <artifactItem>
+                                            <groupId>uk.co.real-logic</groupId>
+                                            <artifactId>sbe-tool</artifactId>
+                                            <version>1.38.1</version>
+                                            <outputDirectory>${project.build.directory}/tools</outputDirectory>
                                         </artifactItem>
                                     </artifactItems>
                                 </configuration>

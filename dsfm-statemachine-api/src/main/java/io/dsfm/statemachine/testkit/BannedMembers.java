@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The JDK methods that make a result depend on something other than the state, the input and the context. */
+/** The methods that make a result depend on something other than the state, the input and the context. */
 final class BannedMembers {
 
     /** For each check, the pattern that a banned {@code class.member descriptor} matches. */
@@ -24,6 +24,8 @@ final class BannedMembers {
                 "java\\.time\\.InstantSource\\.system .*",
                 "java\\.util\\.Date\\.<init> \\(\\)V",
                 "java\\.util\\.(Gregorian)?Calendar\\.(<init> \\(\\)V|getInstance .*)",
+                // The scan does not enter Protobuf.
+                "com\\.google\\.protobuf\\.util\\.Timestamps\\.now .*",
                 "java\\.lang\\.Thread\\.sleep .*",
                 "java\\.lang\\.Object\\.wait .*");
         ban(

@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,6 +49,8 @@ final class ChildJvm implements AutoCloseable {
     private final DataInputStream in;
     private final List<Observation> observations = new ArrayList<>();
     private final List<String> variants;
+    private final Set<String> excusedFiles = new HashSet<>();
+    private List<String> allowed = List.of();
     private String settings = "";
 
     private ChildJvm(
@@ -76,7 +80,7 @@ final class ChildJvm implements AutoCloseable {
             Map<String, String> environment,
             Duration timeout) {
         try {
-            Path directory = Files.createTempDirectory("dsfm-testkit-");
+            Path directory = Files.createTempDirectory("dsfm-testkit-").toRealPath();
             Files.createDirectories(directory.resolve("work"));
             Files.createDirectories(directory.resolve("tmp"));
             ProcessBuilder builder = new ProcessBuilder(command(jvmSettings, directory))
@@ -110,7 +114,7 @@ final class ChildJvm implements AutoCloseable {
         command.add("-XX:+DisplayVMOutputToStderr");
         command.add("-XX:TieredStopAtLevel=1");
         command.add("-Djava.io.tmpdir=" + directory.resolve("tmp"));
-        command.add("-XX:FlightRecorderOptions=repository=" + directory.resolve("flight"));
+        command.add("-XX:FlightRecorderOptions=stackdepth=256,repository=" + directory.resolve("flight"));
         command.addAll(jvmSettings.options());
         command.add("-cp");
         command.add(Stream.of(System.getProperty("java.class.path"), System.getProperty("jdk.module.path", ""))
@@ -170,6 +174,12 @@ final class ChildJvm implements AutoCloseable {
         return jvmSettings;
     }
 
+    /** Exempts the methods whose names start with these prefixes, unless they are the JDK's, from watched runs. */
+    ChildJvm allowing(List<String> prefixes) {
+        allowed = prefixes;
+        return this;
+    }
+
     /** The banned actions observed in all watched runs so far. */
     List<Observation> observations() {
         return observations;
@@ -191,6 +201,10 @@ final class ChildJvm implements AutoCloseable {
         try {
             out.writeInt(variant);
             out.writeBoolean(isWatched);
+            out.writeInt(allowed.size());
+            for (String prefix : allowed) {
+                out.writeUTF(prefix);
+            }
             out.writeInt(steps.size());
             for (Step step : steps) {
                 byte[] line = StepText.format(step).getBytes(StandardCharsets.UTF_8);
@@ -206,6 +220,9 @@ final class ChildJvm implements AutoCloseable {
             for (int left = in.readInt(); left > 0; left--) {
                 observations.add(new Observation(Check.valueOf(in.readUTF()), in.readInt(), in.readUTF()));
             }
+            for (int left = in.readInt(); left > 0; left--) {
+                excusedFiles.add(in.readUTF());
+            }
             return trace;
         } catch (IOException e) {
             throw broken(e, deadline, "the execution of " + steps.size() + " steps by '" + variants.get(variant) + "'");
@@ -218,6 +235,7 @@ final class ChildJvm implements AutoCloseable {
         for (String folder : List.of("work", "tmp")) {
             try (Stream<Path> files = Files.walk(directory.resolve(folder))) {
                 files.filter(Files::isRegularFile)
+                        .filter(file -> !excusedFiles.contains(file.toString()))
                         .map(file -> directory.relativize(file).toString())
                         .filter(name -> !name.contains("hsperfdata"))
                         .sorted()

@@ -10,10 +10,15 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TimeZone;
+import java.util.stream.Stream;
 
 /** The main class of an {@link ChildJvm}: executes requests from standard input until it is closed. */
 final class ChildJvmMain {
@@ -26,6 +31,8 @@ final class ChildJvmMain {
     private final DataInputStream in;
     private final DataOutputStream out;
     private final List<StateMachineProvider> providers = new ArrayList<>();
+    /** Files that do not count as left behind. */
+    private final Set<Path> excusedFiles = new HashSet<>();
 
     private ChildJvmMain(DataInputStream in, DataOutputStream out) {
         this.in = in;
@@ -49,7 +56,24 @@ final class ChildJvmMain {
         }
     }
 
+    /** A logging backend may create its files at startup and never write to them, so that no recording shows whose they are. */
+    private void startLogging() throws IOException {
+        try {
+            Class.forName("org.slf4j.LoggerFactory")
+                    .getMethod("getILoggerFactory")
+                    .invoke(null);
+        } catch (ReflectiveOperationException | LinkageError e) {
+            return; // the application does not use SLF4J, or will report the failure itself
+        }
+        for (String directory : List.of("", System.getProperty("java.io.tmpdir"))) {
+            try (Stream<Path> files = Files.walk(Path.of(directory).toAbsolutePath())) {
+                files.forEach(excusedFiles::add);
+            }
+        }
+    }
+
     private void introduce() throws IOException {
+        startLogging();
         for (int left = in.readInt(); left > 0; left--) {
             ProviderName name = ProviderName.readFrom(in);
             providers.add(name.find().orElseThrow(() -> new IllegalArgumentException("not found: " + name)));
@@ -63,6 +87,10 @@ final class ChildJvmMain {
 
     private void run(int variant) throws IOException {
         boolean isWatched = in.readBoolean();
+        List<String> allowed = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            allowed.add(in.readUTF());
+        }
         List<Step> steps = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
             byte[] line = new byte[in.readInt()];
@@ -72,13 +100,18 @@ final class ChildJvmMain {
         StateMachineProvider provider = providers.get(variant);
         Variant named = new Variant(provider.variant(), provider);
         if (isWatched && canWatch()) {
-            try (IoRecorder watch = new IoRecorder()) {
+            try (IoRecorder watch = new IoRecorder(new Libraries(List.of(provider.getClass())), allowed)) {
                 write(Trace.of(named, steps, watch));
                 write(watch.observations());
+                excusedFiles.addAll(watch.excusedFiles());
             }
         } else {
             write(Trace.of(named, steps));
             write(List.of());
+        }
+        out.writeInt(excusedFiles.size());
+        for (Path file : excusedFiles) {
+            out.writeUTF(file.toString());
         }
         out.flush();
     }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
  * Finds calls to banned JDK members by walking the call graph of a state machine and its libraries. The walk starts at
  * the SPI methods and at the provider's {@code create} methods. An interface call is followed into every implementing
  * class that the code instantiates. Reflection, and calls made inside the JDK, are not seen.
+ *
+ * <p>The walk does not enter {@linkplain Libraries#isTrusted trusted libraries}. It does enter the class initializers of other
+ * libraries, because the objects that they create may be called later, but it reports nothing from there.
  */
 final class CodeScan {
 
@@ -45,7 +49,8 @@ final class CodeScan {
         }
     }
 
-    private record Node(String owner, String name, String descriptor) {
+    /** A method. {@code isSetup} says that it was reached from a library's class initializer. */
+    private record Node(String owner, String name, String descriptor, boolean isSetup) {
         @Override
         public String toString() {
             return owner + "." + name;
@@ -58,6 +63,7 @@ final class CodeScan {
             .collect(Collectors.toUnmodifiableSet());
 
     private static final String CREATE = "create";
+    private static final String INITIALIZER = "<clinit>";
 
     /** Methods that the JDK may call on any object. */
     private static final Set<String> OBJECT_METHODS = Set.of("hashCode", "equals", "toString", "compareTo");
@@ -74,13 +80,17 @@ final class CodeScan {
     private static final int MAX_FINDINGS = 20;
 
     private final List<ClassLoader> loaders;
+    private final Libraries libraries;
     private final List<String> allowed;
+    private final Map<String, Set<String>> supertypes = new HashMap<>();
     private final Map<String, Optional<ClassFile>> classes = new HashMap<>();
     /** Maps each reached method to its first caller; an entry point maps to itself. */
     private final Map<Node, Node> reachedFrom = new LinkedHashMap<>();
 
     private final Deque<Node> toVisit = new ArrayDeque<>();
     private final Set<String> created = new LinkedHashSet<>();
+    /** The types in {@code created} that only class initializers of libraries instantiate. */
+    private final Set<String> createdInSetup = new HashSet<>();
     /** Maps each virtual call to one of its callers. */
     private final Map<Node, Node> virtualCalls = new LinkedHashMap<>();
 
@@ -88,8 +98,9 @@ final class CodeScan {
     private Optional<Pattern> wanted = Optional.empty();
     private boolean isWantedUsed;
 
-    private CodeScan(List<ClassLoader> loaders, List<String> allowed) {
-        this.loaders = loaders;
+    private CodeScan(Class<?> provider, Class<?> machine, List<String> allowed) {
+        this.loaders = loaders(machine, provider);
+        this.libraries = new Libraries(List.of(machine, provider));
         this.allowed = allowed;
     }
 
@@ -98,14 +109,14 @@ final class CodeScan {
      * prefix.
      */
     static List<Finding> scan(Class<?> provider, Class<?> machine, List<String> allowed) {
-        CodeScan scan = new CodeScan(loaders(machine, provider), allowed);
+        CodeScan scan = new CodeScan(provider, machine, allowed);
         scan.start(provider.getName(), machine.getName());
         return scan.findings;
     }
 
     /** Whether a state machine or its provider uses a member that matches the pattern. */
     static boolean uses(Class<?> provider, Class<?> machine, Pattern member) {
-        CodeScan scan = new CodeScan(loaders(machine, provider), List.of());
+        CodeScan scan = new CodeScan(provider, machine, List.of());
         scan.wanted = Optional.of(member);
         scan.start(provider.getName(), machine.getName());
         return scan.isWantedUsed;
@@ -136,7 +147,7 @@ final class CodeScan {
                 for (Method method : file.methods()) {
                     if (names.contains(method.name())
                             || type.equals(entered) && method.name().startsWith("<")) {
-                        Node node = new Node(type, method.name(), method.descriptor());
+                        Node node = new Node(type, method.name(), method.descriptor(), false);
                         reach(node, node);
                     }
                 }
@@ -166,7 +177,8 @@ final class CodeScan {
         Optional<Check> banned = BannedMembers.find(reference);
         if (banned.isPresent()) {
             Finding finding = new Finding(banned.get(), reference, path(from));
-            if (findings.stream().noneMatch(other -> other.toString().equals(finding.toString()))) {
+            if (!from.isSetup()
+                    && findings.stream().noneMatch(other -> other.toString().equals(finding.toString()))) {
                 findings.add(finding);
             }
             return;
@@ -174,12 +186,14 @@ final class CodeScan {
         if (load(reference.owner()).isEmpty()) {
             return;
         }
-        reach(new Node(reference.owner(), "<clinit>", "()V"), from);
+        for (String type : supertypes(reference.owner())) {
+            reach(new Node(type, INITIALIZER, "()V", !libraries.isApplication(type)), from);
+        }
         if (reference.name().equals("new")) {
             create(reference.owner(), from);
             return;
         }
-        Node call = new Node(reference.owner(), reference.name(), reference.descriptor());
+        Node call = new Node(reference.owner(), reference.name(), reference.descriptor(), from.isSetup());
         resolve(call.owner(), call, from);
         if (reference.isVirtual() && virtualCalls.putIfAbsent(call, from) == null) {
             for (String type : List.copyOf(created)) {
@@ -189,16 +203,20 @@ final class CodeScan {
     }
 
     private void create(String type, Node from) {
-        if (!created.add(type)) {
+        if (created.add(type)) {
+            virtualCalls.forEach((call, caller) -> dispatch(type, call, caller));
+            if (from.isSetup()) {
+                createdInSetup.add(type);
+            }
+        } else if (from.isSetup() || !createdInSetup.remove(type)) {
             return;
         }
-        virtualCalls.forEach((call, caller) -> dispatch(type, call, caller));
         boolean isCalledByLibrary = supertypes(type).stream()
-                .anyMatch(other -> isLibrary(other) && !TYPES_WITHOUT_CALLBACKS.contains(other));
+                .anyMatch(other -> isOpaque(other) && !TYPES_WITHOUT_CALLBACKS.contains(other));
         load(type).ifPresent(file -> {
             for (Method method : file.methods()) {
                 if (isCalledByLibrary && !method.name().startsWith("<") || OBJECT_METHODS.contains(method.name())) {
-                    reach(new Node(type, method.name(), method.descriptor()), from);
+                    reach(new Node(type, method.name(), method.descriptor(), from.isSetup()), from);
                 }
             }
         });
@@ -218,14 +236,19 @@ final class CodeScan {
                     .anyMatch(method -> method.name().equals(call.name())
                             && method.descriptor().equals(call.descriptor()));
             if (isOwn) {
-                reach(new Node(type, call.name(), call.descriptor()), from);
+                reach(new Node(type, call.name(), call.descriptor(), call.isSetup()), from);
             } else {
                 file.supertypes().forEach(supertype -> resolve(supertype, call, from));
             }
         });
     }
 
+    /** Returns the type and all its supertypes, as far as they can be read. */
     private Set<String> supertypes(String type) {
+        return supertypes.computeIfAbsent(type, this::findSupertypes);
+    }
+
+    private Set<String> findSupertypes(String type) {
         Set<String> all = new LinkedHashSet<>();
         Deque<String> left = new ArrayDeque<>(List.of(type));
         while (!left.isEmpty()) {
@@ -258,13 +281,13 @@ final class CodeScan {
         return allowed.stream().anyMatch(name::startsWith);
     }
 
-    /** Loads a class; empty if it belongs to the JDK or cannot be read. */
+    /** Loads a class; empty if it is opaque or cannot be read. */
     private Optional<ClassFile> load(String name) {
         return classes.computeIfAbsent(name, this::read);
     }
 
     private Optional<ClassFile> read(String name) {
-        if (isLibrary(name) || name.startsWith("[")) {
+        if (isOpaque(name) || name.startsWith("[")) {
             return Optional.empty();
         }
         for (ClassLoader loader : loaders) {
@@ -279,7 +302,8 @@ final class CodeScan {
         return Optional.empty();
     }
 
-    private static boolean isLibrary(String name) {
-        return name.startsWith("java.") || name.startsWith("javax.") || name.startsWith("jdk.");
+    /** Whether the walk stops at the class. Such code may call any method of an object that implements its types. */
+    private static boolean isOpaque(String name) {
+        return Libraries.isJdk(name) || Libraries.isTrusted(name);
     }
 }

@@ -21,10 +21,12 @@ final class CrossJvmCheck {
 
     private final List<StateMachineProvider> providers;
     private final List<Step> steps;
+    private final List<String> allowed;
     private final List<String> notes = new ArrayList<>();
     private int started;
 
-    CrossJvmCheck(List<StateMachineProvider> providers, List<Step> steps) {
+    CrossJvmCheck(List<StateMachineProvider> providers, List<Step> steps, List<String> allowed) {
+        this.allowed = allowed;
         this.providers = providers;
         this.steps = steps;
     }
@@ -73,7 +75,7 @@ final class CrossJvmCheck {
 
     private Optional<Found> check(JvmSettings jvmSettings, List<Trace> here, boolean isWatched, BitSet variants) {
         started++;
-        try (ChildJvm process = ChildJvm.start(jvmSettings, providers)) {
+        try (ChildJvm process = ChildJvm.start(jvmSettings, providers).allowing(allowed)) {
             noteSettings(process);
             for (int i = variants.nextSetBit(0); i >= 0; i = variants.nextSetBit(i + 1)) {
                 Trace there = process.run(i, steps, isWatched);
@@ -86,7 +88,8 @@ final class CrossJvmCheck {
                     Observation seen = process.observations().get(0);
                     return Optional.of(new Found(Optional.of(seen), i, steps.subList(0, seen.step() + 1)));
                 }
-                List<String> files = process.filesLeft();
+                // Only a watched run can tell whose the files are.
+                List<String> files = isWatched ? process.filesLeft() : List.of();
                 if (!files.isEmpty()) {
                     Observation left = new Observation(
                             TestKitFailure.Check.FILE,

@@ -2,16 +2,20 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.testkit.ChildJvm.Observation;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import jdk.jfr.Category;
 import jdk.jfr.Event;
 import jdk.jfr.Label;
@@ -20,6 +24,7 @@ import jdk.jfr.Recording;
 import jdk.jfr.StackTrace;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordedFrame;
+import jdk.jfr.consumer.RecordedMethod;
 import jdk.jfr.consumer.RecordingFile;
 
 /** Uses Flight Recorder to detect a state machine's use of files, sockets and threads. */
@@ -36,9 +41,19 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
             "jdk.ThreadStart", Check.THREAD);
 
     private final Recording recording = new Recording();
+    private final Libraries libraries;
+    private final List<String> allowed;
+    private final List<Path> classPath = Stream.of(
+                    System.getProperty("java.class.path").split(File.pathSeparator, -1))
+            .flatMap(entry -> parse(entry).stream())
+            .toList();
+    private final Set<Path> excusedFiles = new HashSet<>();
     private StepEvent event = new StepEvent();
 
-    IoRecorder() {
+    /** Starts recording. {@code allowed} has prefixes of the names of methods, outside the JDK, that may do anything. */
+    IoRecorder(Libraries libraries, List<String> allowed) {
+        this.libraries = libraries;
+        this.allowed = allowed;
         EVENTS.keySet()
                 .forEach(name -> recording.enable(name).withoutThreshold().withStackTrace());
         recording.enable(StepEvent.class).withoutThreshold().withoutStackTrace();
@@ -69,7 +84,7 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
         }
     }
 
-    private static List<Observation> observations(List<RecordedEvent> events) {
+    private List<Observation> observations(List<RecordedEvent> events) {
         TreeMap<Instant, RecordedEvent> steps = new TreeMap<>();
         events.stream()
                 .filter(event -> event.getEventType().getName().equals(STEP))
@@ -78,7 +93,13 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
         Set<String> seen = new HashSet<>();
         for (RecordedEvent event : events) {
             Check check = EVENTS.get(event.getEventType().getName());
-            if (check != null && isByMachine(event)) {
+            if (check == null) {
+                continue;
+            }
+            List<RecordedMethod> stack = stack(event);
+            if (isExcused(event, stack)) {
+                path(event).ifPresent(excusedFiles::add);
+            } else if (isInCall(stack)) {
                 Map.Entry<Instant, RecordedEvent> step = steps.floorEntry(event.getStartTime());
                 String text = event.getEventType().getName() + " in " + culprit(event) + subject(event);
                 if (seen.add(text)) {
@@ -90,26 +111,74 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
         return found;
     }
 
-    /** Whether the event occurred inside a state machine call, and not during class loading. */
-    private static boolean isByMachine(RecordedEvent event) {
-        if (event.getStackTrace() == null) {
-            return false;
-        }
-        boolean isInCall = false;
-        for (RecordedFrame frame : event.getStackTrace().getFrames()) {
-            String type = frame.getMethod().getType().getName();
-            if (type.equals("java.lang.ClassLoader") || type.startsWith("jdk.internal.loader.")) {
+    private static List<RecordedMethod> stack(RecordedEvent event) {
+        return event.getStackTrace() == null
+                ? List.of()
+                : event.getStackTrace().getFrames().stream()
+                        .map(RecordedFrame::getMethod)
+                        .toList();
+    }
+
+    private static boolean isInCall(List<RecordedMethod> stack) {
+        return stack.stream().anyMatch(method -> method.getType().getName().equals(TestInstance.class.getName()));
+    }
+
+    /** Whether the event is due to class loading, logging, allowed code, or a library that sets itself up. */
+    private boolean isExcused(RecordedEvent event, List<RecordedMethod> stack) {
+        boolean isBelowApplication = true;
+        for (RecordedMethod method : stack) { // innermost first
+            String type = method.getType().getName();
+            if (type.equals(TestInstance.class.getName())) {
                 return false;
             }
-            isInCall |= type.equals(TestInstance.class.getName());
+            if (type.equals("java.lang.ClassLoader")
+                    || type.startsWith("jdk.internal.loader.")
+                    || Libraries.isLogging(type)) {
+                return true;
+            }
+            if (!Libraries.isJdk(type) && allowed.stream().anyMatch((type + "." + method.getName())::startsWith)) {
+                return true;
+            }
+            isBelowApplication &= !libraries.isApplication(type);
+            if (isBelowApplication
+                    && (method.getName().equals("<clinit>") || (!Libraries.isJdk(type) && readsClassPath(event)))) {
+                return true;
+            }
         }
-        return isInCall;
+        return false;
+    }
+
+    /** Libraries look up their resources and services on first use. */
+    private boolean readsClassPath(RecordedEvent event) {
+        return event.getEventType().getName().equals("jdk.FileRead")
+                && path(event)
+                        .filter(file -> classPath.stream().anyMatch(file::startsWith))
+                        .isPresent();
+    }
+
+    private static Optional<Path> path(RecordedEvent event) {
+        return Optional.ofNullable(event.hasField("path") ? event.getString("path") : null)
+                .map(name -> new File(name).getAbsolutePath())
+                .flatMap(IoRecorder::parse);
+    }
+
+    private static Optional<Path> parse(String name) {
+        try {
+            return Optional.of(Path.of(name).normalize());
+        } catch (InvalidPathException e) {
+            return Optional.empty(); // not in this JVM's charset
+        }
+    }
+
+    /** Returns the files that excused code has used. Call it after {@link #observations}. */
+    Set<Path> excusedFiles() {
+        return excusedFiles;
     }
 
     private static String culprit(RecordedEvent event) {
         for (RecordedFrame frame : event.getStackTrace().getFrames()) {
             String type = frame.getMethod().getType().getName();
-            if (!type.startsWith("java.") && !type.startsWith("jdk.") && !type.startsWith("sun.")) {
+            if (!Libraries.isJdk(type)) {
                 return type + "." + frame.getMethod().getName() + ", line " + frame.getLineNumber();
             }
         }

@@ -17,9 +17,10 @@ final class RecordedChildJvm implements AutoCloseable {
      *
      * @param variant the variant's index among the providers
      * @param check the check that the variant failed
+     * @param allowed see {@link ChildJvm#allowing}
      */
-    RecordedChildJvm(List<StateMachineProvider> providers, int variant, Check check) {
-        this.process = ChildJvm.start(JvmSettings.SAME, providers);
+    RecordedChildJvm(List<StateMachineProvider> providers, int variant, Check check, List<String> allowed) {
+        this.process = ChildJvm.start(JvmSettings.SAME, providers).allowing(allowed);
         this.variant = variant;
         this.check = check;
     }

@@ -16,14 +16,19 @@ final class RepeatCheck implements AutoCloseable {
 
     private final Check check;
     private final Variant variant;
+    /** What the local repetitions run. */
+    private final Variant repeated;
+
     private final int place;
     private final String what;
     private final Optional<ChildJvm> process;
     private List<String> details = List.of();
 
-    private RepeatCheck(Check check, Variant variant, int place, String what, Optional<ChildJvm> process) {
+    private RepeatCheck(
+            Check check, Variant variant, Variant repeated, int place, String what, Optional<ChildJvm> process) {
         this.check = check;
         this.variant = variant;
+        this.repeated = repeated;
         this.place = place;
         this.what = what;
         this.process = process;
@@ -31,7 +36,14 @@ final class RepeatCheck implements AutoCloseable {
 
     /** Compares several executions in this JVM. */
     static RepeatCheck here(Check check, Variant variant, String what) {
-        return new RepeatCheck(check, variant, 0, what, Optional.empty());
+        return new RepeatCheck(check, variant, variant, 0, what, Optional.empty());
+    }
+
+    /** Compares with an execution in which inputs are marked as replayed. */
+    static RepeatCheck replayed(Variant variant, Variant.Replays replays) {
+        String what =
+                "produces different bytes when inputs are replayed; use InputContext.isReplay only for logging and metrics";
+        return new RepeatCheck(Check.REPLAY, variant, variant.replaying(replays), 0, what, Optional.empty());
     }
 
     /**
@@ -39,18 +51,18 @@ final class RepeatCheck implements AutoCloseable {
      * providers.
      */
     static RepeatCheck there(Check check, Variant variant, int place, String what, ChildJvm process) {
-        return new RepeatCheck(check, variant, place, what, Optional.of(process));
+        return new RepeatCheck(check, variant, variant, place, what, Optional.of(process));
     }
 
     /** This comparison, reported under another check. */
     RepeatCheck as(Check newCheck, String newWhat) {
-        return new RepeatCheck(newCheck, variant, place, newWhat, process);
+        return new RepeatCheck(newCheck, variant, repeated, place, newWhat, process);
     }
 
     /** The index of the first step that differs between executions, or {@link Shrinker#NO_FAILURE}. */
     int firstDifference(List<Step> steps) {
         Trace here = Trace.of(variant, steps);
-        for (int times = process.isPresent() ? 1 : LOCAL_EXECUTIONS; times > 0; times--) {
+        for (int times = process.isPresent() || check == Check.REPLAY ? 1 : LOCAL_EXECUTIONS; times > 0; times--) {
             if (process.isEmpty()) {
                 LockSupport.parkNanos(LONGEST_PAUSE_NANOS * (LOCAL_EXECUTIONS - times) / LOCAL_EXECUTIONS);
             }
@@ -63,7 +75,7 @@ final class RepeatCheck implements AutoCloseable {
     }
 
     private Trace again(List<Step> steps) {
-        return process.isPresent() ? process.get().run(place, steps, false) : Trace.of(variant, steps);
+        return process.isPresent() ? process.get().run(place, steps, false) : Trace.of(repeated, steps);
     }
 
     /** Describes the failure for a list of steps that ends at the difference. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 
 /** One run of the kit: executes all steps, and shrinks a failure to a minimal counterexample. */
 final class Run {
@@ -18,6 +19,8 @@ final class Run {
 
     /** The maximum number of inputs that child JVMs execute. */
     private static final int MAX_IN_OTHER_PROCESSES = 20_000;
+
+    private static final Pattern IS_REPLAY = Pattern.compile(".*\\.isReplay");
 
     private static final long SHRINK_STEPS = 3_000_000;
     private static final long SHRINK_NANOS = 20_000_000_000L;
@@ -46,15 +49,16 @@ final class Run {
         if (options.recording().size() == 0) {
             checkOddInputs();
         }
-        if (options.isInThisProcessOnly()) {
-            return report.withNotes(List.of("nothing was run in child JVMs"));
-        }
-        return report.withNotes(checkInOtherProcesses());
+        List<String> notes =
+                options.isInThisProcessOnly() ? List.of("nothing was run in child JVMs") : checkInOtherProcesses();
+        checkReplay();
+        return report.withNotes(notes);
     }
 
     /** Runs the checks that apply to variants at an earlier version. */
     void executeEarlier() {
         checkSteps();
+        checkReplay();
         if (options.recording().size() > 0) {
             return;
         }
@@ -183,14 +187,36 @@ final class Run {
         return new Shrinker(failingStep, SHRINK_STEPS, SHRINK_NANOS).shrink(steps);
     }
 
-    private List<String> checkInOtherProcesses() {
+    /** Returns the steps for the checks that execute them several times. */
+    private List<Step> firstSteps() {
         ArrayDeque<Step> kept = new ArrayDeque<>();
         executeAll(
                 options.plan().withCount(Math.min(options.plan().count(), MAX_IN_OTHER_PROCESSES)),
                 Integer.MAX_VALUE,
                 kept);
-        List<Step> steps = new ArrayList<>(kept);
-        CrossJvmCheck processes = new CrossJvmCheck(providers, steps);
+        return new ArrayList<>(kept);
+    }
+
+    /** Runs last, so that a variant that is nondeterministic in another way is not blamed for this. */
+    private void checkReplay() {
+        List<Variant> asking = trial.variants().stream()
+                .filter(variant -> CodeScan.uses(
+                        variant.provider().getClass(), new TestInstance(variant, 0).machineClass(), IS_REPLAY))
+                .toList();
+        List<Step> steps = asking.isEmpty() ? List.of() : firstSteps();
+        for (Variant variant : asking) {
+            for (Variant.Replays replays : List.of(Variant.Replays.ALL, Variant.Replays.SOME)) {
+                RepeatCheck comparison = RepeatCheck.replayed(variant, replays);
+                if (comparison.firstDifference(steps) != Shrinker.NO_FAILURE) {
+                    throw shrunk(comparison, steps, steps.size());
+                }
+            }
+        }
+    }
+
+    private List<String> checkInOtherProcesses() {
+        List<Step> steps = firstSteps();
+        CrossJvmCheck processes = new CrossJvmCheck(providers, steps, options.allowed());
         Optional<CrossJvmCheck.Found> found = processes.check();
         if (found.isPresent()) {
             throw failure(found.get(), steps.size());
@@ -224,7 +250,8 @@ final class Run {
         List<Step> smallest = found.steps();
         boolean isShrunk = false;
         if (!smallest.isEmpty()) {
-            try (RecordedChildJvm process = new RecordedChildJvm(providers, found.variant(), mismatch.check())) {
+            try (RecordedChildJvm process =
+                    new RecordedChildJvm(providers, found.variant(), mismatch.check(), options.allowed())) {
                 isShrunk = process.firstSeen(smallest) != Shrinker.NO_FAILURE;
                 smallest = isShrunk ? shrink(process::firstSeen, smallest) : smallest;
             }

@@ -151,7 +151,8 @@ public final class StateMachineTestKit {
 
     /**
      * Exempts a member, class or package from the bytecode scan, such as {@code java.lang.System.nanoTime} or
-     * {@code org.slf4j}. Explain in the test why it cannot affect results.
+     * {@code com.example.metrics}. Code outside the JDK may then also use files, sockets and threads in the child JVMs. Explain
+     * in the test why it cannot affect results.
      *
      * @param prefix a prefix of the qualified name of the caller or the callee
      */

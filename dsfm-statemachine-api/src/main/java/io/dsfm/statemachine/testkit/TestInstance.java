@@ -45,6 +45,7 @@ final class TestInstance {
         this.inputOffset = inputOffset;
         this.machine = machine;
         this.output = new OutputBuffer(variant.outputBytesMax());
+        context.replays = variant.replays();
         context.activeVersion = variant.provider().specificationVersion();
         switchTo(variant.version());
     }
@@ -346,6 +347,7 @@ final class TestInstance {
         private final Position position = new Position();
         private long clientId;
         private int activeVersion;
+        private Variant.Replays replays = Variant.Replays.NONE;
         private boolean isOpen;
 
         void open(Position now, long sender) {
@@ -386,6 +388,12 @@ final class TestInstance {
         public int activeVersion() {
             requireOpen();
             return activeVersion;
+        }
+
+        @Override
+        public boolean isReplay() {
+            requireOpen();
+            return replays.includes(position.sequence);
         }
 
         private void requireOpen() {

@@ -62,7 +62,9 @@ public final class TestKitFailure extends AssertionError {
         /** The core count, memory size, system properties and environment variables are not read. */
         ENVIRONMENT,
         /** The provider's text format can format any bytes without throwing. */
-        TEXT_FORMAT
+        TEXT_FORMAT,
+        /** Outputs and state do not depend on {@link io.dsfm.statemachine.InputContext#isReplay}. */
+        REPLAY
     }
 
     private final Check check;

@@ -1,5 +1,6 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
 
 /**
@@ -9,8 +10,26 @@ import io.dsfm.statemachine.StateMachineProvider;
  * @param provider creates its instances
  * @param outputBytesMax the output limit for one input
  * @param version the active version of its new instances
+ * @param replays the inputs that its instances see as replayed
  */
-record Variant(String name, StateMachineProvider provider, int outputBytesMax, int version) {
+record Variant(String name, StateMachineProvider provider, int outputBytesMax, int version, Replays replays) {
+
+    /** The inputs for which {@link io.dsfm.statemachine.InputContext#isReplay} is true. */
+    enum Replays {
+        NONE,
+        ALL,
+        /** About half, for code that reacts when the flag changes. */
+        SOME;
+
+        boolean includes(long sequence) {
+            return this == ALL || (this == SOME && Digest64.mix(sequence) < 0);
+        }
+    }
+
+    /** A variant that replays nothing. */
+    Variant(String name, StateMachineProvider provider, int outputBytesMax, int version) {
+        this(name, provider, outputBytesMax, version, Replays.NONE);
+    }
 
     /** A variant at its provider's own version. */
     Variant(String name, StateMachineProvider provider, int outputBytesMax) {
@@ -20,5 +39,9 @@ record Variant(String name, StateMachineProvider provider, int outputBytesMax, i
     /** A variant without an output limit. */
     Variant(String name, StateMachineProvider provider) {
         this(name, provider, Integer.MAX_VALUE);
+    }
+
+    Variant replaying(Replays inputs) {
+        return new Variant(name, provider, outputBytesMax, version, inputs);
     }
 }

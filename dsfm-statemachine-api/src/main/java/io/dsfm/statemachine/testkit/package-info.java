@@ -35,6 +35,9 @@
  *       environment. Child JVMs repeat the first 20,000 inputs with different locales, time zones, charsets and identity
  *       hash codes, and record the use of files and threads. More JVMs are used if the code calls {@code Set.of} or
  *       {@code Map.of}, whose order differs between JVMs. Reflection and native code are caught only by their effects.
+ *   <li><b>Libraries</b> are scanned too, except for their class initializers. Logging is exempt, and the internals of
+ *       Protobuf and Jackson are checked only by their effects.
+ *   <li><b>Replay.</b> Nothing depends on {@link io.dsfm.statemachine.InputContext#isReplay}.
  * </ul>
  *
  * <p>A {@link io.dsfm.statemachine.testkit.TestKitFailure} includes a minimal counterexample and the code that reproduces

@@ -47,7 +47,8 @@ final class ChildJvmTest {
 
     @Test
     void immutableSetsAreTriedInMoreProcesses() {
-        CrossJvmCheck processes = new CrossJvmCheck(List.of(new InjectedSources.HarmlessSet()), List.of(QUERY));
+        CrossJvmCheck processes =
+                new CrossJvmCheck(List.of(new InjectedSources.HarmlessSet()), List.of(QUERY), List.of());
 
         assertThat(processes.check()).isEmpty();
         assertThat(processes.started()).isEqualTo(2 + 8);
@@ -60,7 +61,7 @@ final class ChildJvmTest {
         List<Step> steps = steps(20);
         boolean isFound = false;
         for (int times = 0; times < 3 && !isFound; times++) {
-            isFound = new CrossJvmCheck(providers, steps).check().isPresent();
+            isFound = new CrossJvmCheck(providers, steps, List.of()).check().isPresent();
         }
         assertThat(isFound).isTrue();
     }
