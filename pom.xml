@@ -103,7 +103,7 @@
         <install-plugin.version>3.1.4</install-plugin.version>
         <jar-plugin.version>3.5.1</jar-plugin.version>
         <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
-        <moditect-plugin.version>1.2.2.Final</moditect-plugin.version>
+        <moditect-plugin.version>1.3.0.Final</moditect-plugin.version>
         <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
         <resources-plugin.version>3.5.0</resources-plugin.version>
         <shade-plugin.version>3.6.2</shade-plugin.version>
