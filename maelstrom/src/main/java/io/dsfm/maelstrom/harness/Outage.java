@@ -33,7 +33,7 @@ public record Outage(Duration length, String after) {
         for (HistoryEvent event : history) {
             boolean isFault = event.process() == HistoryEvent.NEMESIS;
             boolean isMajorityKilled = isFault && killsMajority(event, nodes);
-            if (isFault) {
+            if (isFault && !event.function().equals("snapshot")) { // a request precedes every other fault
                 lastFault = event.function() + " " + event.value().asText();
             }
             boolean isOver = isMajorityKilled
