@@ -127,7 +127,8 @@ public interface StateMachine {
      *
      * <p>DSFM calls this method when the group activates a version, when an activation is rolled back, and before it
      * restores a snapshot of another version. Results wait for it, so it must not scan the state. Switching to a later
-     * version and straight back must leave the state unchanged.
+     * version and straight back must leave the state unchanged. A {@linkplain Freezable frozen view} keeps the format
+     * of the version at which it was frozen.
      *
      * @param version the same value that {@link InputContext#activeVersion} returns from now on
      */

@@ -144,7 +144,7 @@ final class StatusTable {
                 node,
                 shadow.getOrdinal(),
                 nameOf(shadow),
-                "shadow",
+                shadow.getState().equals("in use") ? "activated" : "shadow",
                 shadow.getAppliedIndex(),
                 shadow.getSequence(),
                 NONE,

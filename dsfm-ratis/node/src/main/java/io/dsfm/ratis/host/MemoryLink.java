@@ -31,7 +31,7 @@ final class MemoryLink implements Link {
     private static final int CORES = Runtime.getRuntime().availableProcessors();
     /**
      * The host spins less on a small machine, since more work may not come and other threads need the core. With one
-     * core, as for a shadow, it blocks at once: on a busy machine, each yield would cost it a whole time slice.
+     * core, as for a shadow, it blocks immediately: on a busy machine, each yield would cost it a whole time slice.
      */
     private static final long HOST_SPIN_NANOS = CORES > FEW_CORES ? NODE_SPIN_NANOS : CORES > 1 ? 5_000 : 0;
 

@@ -310,6 +310,8 @@ final class NodeBackend implements NodeService {
                                 .setActivity("waiting for the membership change to commit")
                                 .setRemaining(0)
                                 .build();
+            case TRY_VERSION -> versions.trialProgress();
+            case ACTIVATE -> versions.activationProgress();
             default -> NodeService.super.progress(command);
         };
     }

@@ -34,7 +34,7 @@ public final class TrialFile implements AutoCloseable {
     private int writtenBy;
     private long elapsedNanos;
 
-    /** Is told of every chunk that is read or written. */
+    /** Called for every chunk that is read or written. */
     @FunctionalInterface
     public interface Watcher {
         /** Throws to abort the operation. */

@@ -156,6 +156,9 @@ public final class LedgerRelease {
 
                 @Override
                 public void restoreSnapshot(int version, InputStream in) throws IOException {
+                    while (RULES.startsWith("gate ") && !new File(RULES.substring(5)).exists()) {
+                        java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
+                    }
                     if (RULES.contains("unable")) {
                         throw new IOException("planted: it does not take this state");
                     }
@@ -209,7 +212,7 @@ public final class LedgerRelease {
      *
      * @param rules words: {@code wrong} counts the input {@code odd} twice, {@code throws} throws at {@code throw}, {@code
      *     hangs} does not return from {@code hang}, {@code greedy} runs out of memory at {@code grow}, and {@code unable}
-     *     restores no snapshot. With {@code both}, it also executes version 1, and with {@code back} it can return to it
+     *     restores no snapshot. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists
      */
     public static Path make(Path jar, String rules) {
         return make(jar, 1, rules);

@@ -132,6 +132,22 @@ final class ActivateWithoutConversionTest extends VersionedGroup {
         }
     }
 
+    /** No checkpoint follows the last input, so only the comparison at the activation entry can catch this. */
+    @Test
+    void aStandbyThatHasDivergedIsNotUsed() throws Exception {
+        try (TestGroup group = group(1, "both wrong").start();
+                GroupClient client = group.client()) {
+            pay(client, 10);
+            assertThat(ask(group, "n1", node -> node.tryVersion(2, true)).getProblem())
+                    .isEmpty();
+            client.submit(input("odd")).get(30, TimeUnit.SECONDS);
+
+            assertThat(activate(group, 2).getConversionNanos()).isPositive();
+
+            assertThat(count(pay(client, 1).get(0))).isEqualTo(12);
+        }
+    }
+
     @Test
     void aTrialConversionIsTimedWithoutASnapshot() throws Exception {
         try (TestGroup group = group(1, "").start();

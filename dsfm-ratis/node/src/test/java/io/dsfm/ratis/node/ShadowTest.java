@@ -18,8 +18,10 @@ import io.dsfm.ratis.proto.DifferenceKind;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.VersionComparison;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -190,6 +192,31 @@ final class ShadowTest {
             assertThat(candidate.getLeftOut()).isPositive();
             assertThat(candidate.getCompared() + candidate.getLeftOut()).isEqualTo(510);
             assertThat(candidate.getUnintended()).isZero();
+        }
+    }
+
+    /** Neither the time limit for an input nor log compaction interrupts a restore. */
+    @Test
+    void oneThatRestoresSlowlySkipsNothing() throws Exception {
+        Path gate = directory.resolve("gate");
+        try (TestGroup group = group("gate " + gate.toString().replace('\\', '/'), false)
+                        .with(new Arbitration("earliest", Dispute.HALT, Duration.ofSeconds(1)))
+                        .with(new Snapshots(100, 1 << 20, 1, 64 << 10))
+                        .with(new Limits(8 << 10, 256 << 10, 16 << 10, 256, 4, 65_536, 65_536, 100, 16 << 20))
+                        .start();
+                GroupClient client = group.client()) {
+            eventually(
+                    "it restores",
+                    () -> Thread.getAllStackTraces().values().stream()
+                            .flatMap(Arrays::stream)
+                            .anyMatch(frame -> frame.getClassName().equals("ledger.Ledger")));
+
+            submit(client, "x".repeat(1_000), 500);
+            eventually("there are snapshots", () -> group.status("n1").getSnapshotIndex() > 300);
+            Files.createFile(gate);
+
+            eventually("it has caught up", () -> status(group).getSequence() == 500);
+            assertThat(candidate(group).getCompared()).isEqualTo(500);
         }
     }
 }

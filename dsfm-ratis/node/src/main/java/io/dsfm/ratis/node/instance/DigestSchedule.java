@@ -22,7 +22,7 @@ public final class DigestSchedule {
 
     /** A digest is slow if it takes this long twice in a row. Once may be a GC pause. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** A digest that takes this long is slow at once. */
+    /** A digest that takes this long is slow even the first time. */
     private static final long VERY_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int CHANGES_MAX = 4_096;
@@ -36,7 +36,7 @@ public final class DigestSchedule {
     private long decidedThrough;
     private long skipped;
 
-    /** Is told of each slow digest, on the instance's thread. */
+    /** Receives each slow digest, on the instance's thread. */
     @FunctionalInterface
     public interface Listener {
         /** The instance with this ordinal took {@code costNanos} for a digest. */

@@ -305,7 +305,9 @@ public final class ShadowAgent {
                 throw e;
             }
             if (batch == null) {
-                pin.close();
+                if (pair.isComparing()) {
+                    pin.close();
+                }
                 LockSupport.parkNanos(this, POLL_NANOS);
             } else {
                 compare(pair, batch);
