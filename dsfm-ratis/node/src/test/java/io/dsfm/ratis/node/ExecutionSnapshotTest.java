@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.entry.InputBatchCodec;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.Progress;
@@ -16,9 +18,11 @@ import io.dsfm.ratis.node.release.DataVersion;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotProblems;
+import io.dsfm.ratis.node.snapshot.SnapshotSource;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.Leader;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.util.List;
@@ -30,6 +34,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -188,6 +193,76 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         CompletableFuture<Snapshots.Taken> taken = taking.isCompletedExceptionally() ? snapshots.take() : taking;
         awaitPublished(taken);
         assertThat(taken.join().stored().term()).isEqualTo(2);
+    }
+
+    @Test
+    void aFetchedSnapshotIsPublishedOnlyIfItsOutputsAreThisNodesResults() throws Exception {
+        Snapshots snapshots = snapshots();
+        openSession();
+        submit(1, 2, 1);
+        execution.onCommitted(new EntryId(1, 2));
+        eventually("the result is stored", () -> execution.stream().isStored(1));
+
+        assertThat(isRejected(snapshots, "other")).isTrue();
+        assertThat(store.getSnapshotDir()).isEmptyDirectory();
+        assertThat(store.getTmpDir()).isEmptyDirectory();
+
+        assertThat(isRejected(snapshots, "input")).isFalse();
+        assertThat(store.latestIndex()).isEqualTo(2);
+    }
+
+    @Test
+    void aRequestDoesNotWaitForEntriesThatWereTruncated() throws Exception {
+        Snapshots snapshots = snapshots();
+        openSession();
+        submit(1, 2, 1);
+        submit(1, 3, 2);
+        awaitExecuted(3);
+        CompletableFuture<Snapshots.Taken> taking = snapshots.take();
+
+        log.entries.tailMap(2L, true).clear();
+        submit(2, 2, 1);
+        execution.onCommitted(new EntryId(2, 2));
+
+        awaitPublished(taking);
+        assertThat(taking.join().stored().entry()).isEqualTo(new EntryId(2, 2));
+    }
+
+    /** Fetches the snapshot of a node that has executed the log as if its one input were this one. */
+    private boolean isRejected(Snapshots snapshots, String input) {
+        Replica other = new Replica(PLAIN.create(), 1 << 10);
+        other.execute(log.entries.get(1L), outcome -> {});
+        other.execute(new InputBatch(1, 2, 2, log.entries.get(2L).inputs(), LedgerMachine.input(input)), outcome -> {});
+        AtomicBoolean isRejected = new AtomicBoolean();
+        snapshots.fetch(new SnapshotSource() {
+            @Override
+            public String node() {
+                return "n2";
+            }
+
+            @Override
+            public EntryId entry() {
+                return new EntryId(1, 2);
+            }
+
+            @Override
+            public long sizeBytes() {
+                return 0;
+            }
+
+            @Override
+            public void copyTo(OutputStream out) throws IOException {
+                SnapshotFile.write(directory.resolve(input), IDENTITY, other::writeSnapshot);
+                Files.copy(directory.resolve(input), out);
+            }
+
+            @Override
+            public void reject() {
+                isRejected.set(true);
+            }
+        });
+        eventually("the fetch has ended", snapshots::isIdle);
+        return isRejected.get();
     }
 
     /** Ratis tells of entries at once, of the snapshot only when it is in place, and waits for neither. */

@@ -143,7 +143,7 @@ final class SnapshotProtocol implements AutoCloseable {
         } else if (isAlone) {
             isFollowersPause = false;
             isYielding = false;
-            snapshots.pause(0, true);
+            snapshots.pause(0, snapshots.mightDelayResults());
         }
     }
 

@@ -86,7 +86,7 @@ final class SnapshotJob {
     /**
      * Creates a job.
      *
-     * @param neededIndex a committed index that the snapshot must include
+     * @param neededIndex an index that the snapshot must include, unless the log ends before it
      * @param isPausing whether the job is going to pause an instance
      */
     SnapshotJob(Execution execution, SnapshotStore store, WriteControl control, long neededIndex, boolean isPausing) {
@@ -151,7 +151,7 @@ final class SnapshotJob {
 
     private Origin origin(Instance instance, Replica replica) throws IOException {
         if (replica.lastIndex() == 0) {
-            throw new ObsoleteException("the instance has rolled back to the initial state");
+            throw new ObsoleteException("the instance is in the initial state");
         }
         // If the instance has a rollback pending, this value keeps the snapshot from being published.
         long truncations = execution.feed().truncationsUndoneBy(instance.ordinal());
@@ -343,7 +343,7 @@ final class SnapshotJob {
         if (!execution.isFit()) {
             throw new NothingToTakeException("this node has no healthy instance");
         }
-        if (neededIndex == 0 && execution.mostAdvanced().progress().index() == 0) {
+        if (execution.feed().lastIndex() == 0) {
             throw new NothingToTakeException("no entry has been executed yet");
         }
     }
@@ -353,7 +353,8 @@ final class SnapshotJob {
         while (true) {
             requireState();
             Instance instance = choice.get();
-            long behind = Math.max(1, neededIndex) - instance.progress().index();
+            long behind = Math.min(neededIndex, execution.feed().lastIndex())
+                    - instance.progress().index();
             if (!instance.isTrusted()) {
                 throw new ObsoleteException("the instance was quarantined");
             }

@@ -128,12 +128,12 @@ public final class Snapshots {
         bytesSince.set(0);
     }
 
-    /** Asks for a snapshot that includes every entry that this node knows to be committed. */
-    public synchronized CompletableFuture<Taken> take() {
-        return need(execution.feed().committed().index());
+    /** Asks for a snapshot that includes every entry that this node has executed or knows to be committed. */
+    public CompletableFuture<Taken> take() {
+        return need(Math.max(execution.feed().committed().index(), execution.executedOfLog()));
     }
 
-    private CompletableFuture<Taken> need(long index) {
+    private synchronized CompletableFuture<Taken> need(long index) {
         if (isClosed) {
             return CompletableFuture.failedFuture(shuttingDown());
         }
@@ -162,18 +162,23 @@ public final class Snapshots {
     }
 
     private long leastNeeded() {
-        return needs.stream().mapToLong(Need::index).min().orElse(NONE);
+        return needs.stream().mapToLong(this::indexOf).min().orElse(NONE);
+    }
+
+    /** The index that a need still asks for, since its last entries may have been truncated. */
+    private long indexOf(Need need) {
+        return Math.min(need.index(), execution.feed().lastIndex());
     }
 
     /**
      * Writes a snapshot even if that pauses an instance.
      *
-     * @param index a committed index that the snapshot must include, besides this node's own needs
+     * @param index an index that the snapshot must include, besides this node's own needs
      * @param areResultsWaiting whether results wait for this instance, so that it should write at full speed
      * @return false if another job is running
      */
     public synchronized boolean pause(long index, boolean areResultsWaiting) {
-        long needed = needs.stream().mapToLong(Need::index).reduce(Math.max(0, index), Math::max);
+        long needed = needs.stream().mapToLong(this::indexOf).reduce(Math.max(0, index), Math::max);
         boolean isFree = job == null;
         start(new WriteControl(!areResultsWaiting), needed, true, SnapshotJob::pause);
         return isFree;
@@ -262,7 +267,7 @@ public final class Snapshots {
             }
             Taken taken = publish(running, draft);
             problems.onSucceeded(OWN);
-            end(false, need -> need.index() <= taken.stored().index())
+            end(false, need -> indexOf(need) <= taken.stored().index())
                     .forEach(need -> need.taken().complete(taken));
         } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
             if (e instanceof SnapshotJob.ObsoleteException || running.isCancelled()) {
