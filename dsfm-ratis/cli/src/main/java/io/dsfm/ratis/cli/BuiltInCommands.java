@@ -12,6 +12,7 @@ final class BuiltInCommands {
 
     static {
         BY_NAME.put("node", NodeCommand.class);
+        BY_NAME.put("bootstrap", BootstrapCommand.class);
         BY_NAME.put("submit", SubmitCommand.class);
         BY_NAME.put("query", QueryCommand.class);
         BY_NAME.put("tail", TailCommand.class);
@@ -20,6 +21,7 @@ final class BuiltInCommands {
         BY_NAME.put("activate", ActivateCommand.class);
         BY_NAME.put("snapshot", SnapshotCommand.class);
         BY_NAME.put("transfer", TransferCommand.class);
+        BY_NAME.put("safe-to-stop", SafeToStopCommand.class);
         BY_NAME.put("member", MemberCommand.class);
         BY_NAME.put("replay", ReplayCommand.class);
         BY_NAME.put("backup", BackupCommand.class);

@@ -1,21 +1,59 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.proto.Welcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
 
 /** Detects two groups under one name. */
 final class GroupIds {
 
+    private static final String FOREIGN = "belongs to another group of this name: ";
+
     private GroupIds() {}
 
-    /** Fails if these nodes report different group ids. Nodes that do not know theirs are ignored. */
+    static final class Converter implements ITypeConverter<String> {
+        @Override
+        public String convert(String value) {
+            if (!value.matches("[0-9a-fA-F]{16}")) {
+                throw new TypeConversionException(
+                        "found '" + value + "'; accepted: 16 hexadecimal digits, as 'dsfm status' shows them");
+            }
+            return value.toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Returns why a node must not be asked, or null if either id is unknown or they are equal. */
+    static @Nullable String mismatch(Welcome welcome, String expected) {
+        String found = welcome.getGroupIdentity();
+        return found.isEmpty() || expected.isEmpty() || found.equals(expected)
+                ? null
+                : FOREIGN + "groupId=" + found + ", accepted: " + expected;
+    }
+
+    /** Whether a node belongs to another group than expected, or than the node that sent {@code first}. */
+    static boolean isForeign(NodeAnswer<Welcome> answer, Welcome first) {
+        Welcome welcome = answer.value();
+        return welcome == null
+                ? answer.reason().startsWith(FOREIGN)
+                : mismatch(welcome, first.getGroupIdentity()) != null;
+    }
+
+    /** Fails if these nodes report different group ids, or another than expected. Nodes that do not know theirs are ignored. */
     static void requireOne(List<NodeAnswer<Status>> answers) throws CommandException {
         Map<String, List<String>> nodes = new TreeMap<>();
         for (NodeAnswer<Status> answer : answers) {
+            if (answer.reason().startsWith(FOREIGN)) {
+                throw new CommandException(
+                        ExitCode.FAILED, "group id mismatch: " + answer.address() + " " + answer.reason());
+            }
             Status status = answer.value();
             if (status != null && !status.getGroupIdentity().isEmpty()) {
                 nodes.computeIfAbsent(status.getGroupIdentity(), id -> new ArrayList<>())

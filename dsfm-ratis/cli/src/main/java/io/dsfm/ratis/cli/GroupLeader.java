@@ -52,6 +52,11 @@ final class GroupLeader {
             Thread.sleep(PAUSE_MILLIS);
             states = NodeRequests.ask(members, group, NodeClient::status);
         }
+        // A stale node with another group id cannot lead, and need not block the command.
+        GroupIds.requireOne(states.stream()
+                .filter(state ->
+                        state.value() != null && state.value().getRole().equals("LEADER"))
+                .toList());
         return states;
     }
 

@@ -53,6 +53,13 @@ final class GroupOptions {
     private @Nullable List<HostPort> nodes;
 
     @Option(
+            names = "--group-id",
+            paramLabel = "ID",
+            converter = GroupIds.Converter.class,
+            description = "Refuse nodes with another group id than this one, which 'dsfm status' shows.")
+    private @Nullable String groupId;
+
+    @Option(
             names = "--tls-trust",
             paramLabel = "FILE",
             description = "A PEM file with the CAs that sign the nodes' certificates (default: from --config).")
@@ -117,6 +124,11 @@ final class GroupOptions {
     private static HostPort localAddress(NodeConfig own) {
         HostPort listening = own.listening().clientAddress();
         return listening.isWildcard() ? new HostPort("127.0.0.1", listening.port()) : listening;
+    }
+
+    /** Returns the expected group id, or an empty string for any. */
+    String groupId() {
+        return groupId == null ? "" : groupId;
     }
 
     /** Returns the group name, or an empty string if it is unknown. */

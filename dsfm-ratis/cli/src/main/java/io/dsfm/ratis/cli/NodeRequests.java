@@ -41,7 +41,13 @@ final class NodeRequests {
 
     /** Sends the request to one node. */
     static <T> NodeAnswer<T> ask(NodeAddress node, GroupOptions group, Request<T> request) throws ConfigException {
-        return ask(node, group.connector(), group.deadline(), request);
+        return ask(node, group, group.deadline(), request);
+    }
+
+    /** Sends the request to one node, with a timeout other than the command's deadline. */
+    static <T> NodeAnswer<T> ask(NodeAddress node, GroupOptions group, Duration timeout, Request<T> request)
+            throws ConfigException {
+        return ask(node, group.connector(), group.groupId(), timeout, request);
     }
 
     /** Sends the request to all nodes, and returns their answers in the same order. */
@@ -60,7 +66,7 @@ final class NodeRequests {
         CompletionService<NodeAnswer<T>> arrivals = new ExecutorCompletionService<>(threads);
         try {
             List<Future<NodeAnswer<T>>> pending = nodes.stream()
-                    .map(node -> arrivals.submit(() -> ask(node, connector, deadline, request)))
+                    .map(node -> arrivals.submit(() -> ask(node, connector, group.groupId(), deadline, request)))
                     .toList();
             for (int i = 0; stopAtFirst && i < nodes.size(); i++) {
                 NodeAnswer<T> answer = arrivals.take().get();
@@ -81,10 +87,14 @@ final class NodeRequests {
     }
 
     private static <T> NodeAnswer<T> ask(
-            NodeAddress node, NodeConnector connector, Duration deadline, Request<T> request) {
+            NodeAddress node, NodeConnector connector, String groupId, Duration deadline, Request<T> request) {
         try (NodeClient client = connector.connect(node.address(), deadline)) {
             String name = client.welcome().getNode();
-            return answer(new NodeAddress(name, node.address()), request.send(client));
+            NodeAddress named = new NodeAddress(name, node.address());
+            String mismatch = GroupIds.mismatch(client.welcome(), groupId);
+            return mismatch == null
+                    ? answer(named, request.send(client))
+                    : new NodeAnswer<>(named, null, mismatch, ExitCode.FAILED);
         } catch (RefusedException e) {
             return new NodeAnswer<>(node, null, String.valueOf(e.getMessage()), ExitCode.UNREACHABLE);
         }
@@ -108,7 +118,19 @@ final class NodeRequests {
      */
     static List<NodeAnswer<Status>> statusOfAll(List<NodeAddress> nodes, GroupOptions group)
             throws ConfigException, InterruptedException {
-        List<NodeAnswer<Status>> answers = new ArrayList<>(ask(nodes, group, NodeClient::status));
+        return statusOfAll(nodes, group, group.deadline(), NodeClient::status);
+    }
+
+    /** Like {@link #statusOfAll(List, GroupOptions)}, without digests and metrics. */
+    static List<NodeAnswer<Status>> glanceAtAll(List<NodeAddress> nodes, GroupOptions group, Duration timeout)
+            throws ConfigException, InterruptedException {
+        return statusOfAll(nodes, group, timeout, NodeClient::glance);
+    }
+
+    private static List<NodeAnswer<Status>> statusOfAll(
+            List<NodeAddress> nodes, GroupOptions group, Duration timeout, Request<Status> request)
+            throws ConfigException, InterruptedException {
+        List<NodeAnswer<Status>> answers = new ArrayList<>(ask(nodes, group, timeout, request, false));
         Set<NodeAddress> others = new LinkedHashSet<>();
         for (NodeAnswer<Status> answer : answers) {
             if (answer.value() != null) {
@@ -122,7 +144,7 @@ final class NodeRequests {
             }
         }
         if (!others.isEmpty()) {
-            answers.addAll(ask(List.copyOf(others), group, NodeClient::status));
+            answers.addAll(ask(List.copyOf(others), group, timeout, request, false));
         }
         return answers;
     }
@@ -130,16 +152,27 @@ final class NodeRequests {
     /** Returns the members from the configuration or, without one, from the first node that answers. */
     static List<NodeAddress> members(GroupOptions group)
             throws ConfigException, CommandException, InterruptedException {
+        return members(group, group.deadline());
+    }
+
+    /** Like {@link #members(GroupOptions)}, with a timeout other than the command's deadline. */
+    static List<NodeAddress> members(GroupOptions group, Duration timeout)
+            throws ConfigException, CommandException, InterruptedException {
         if (group.config() != null) {
             return group.nodes();
         }
-        List<NodeAnswer<Welcome>> welcomes =
-                ask(group.nodes(), group, client -> CompletableFuture.completedFuture(client.welcome()));
+        List<NodeAnswer<Welcome>> welcomes = ask(
+                group.nodes(), group, timeout, client -> CompletableFuture.completedFuture(client.welcome()), false);
         for (NodeAnswer<Welcome> answer : welcomes) {
             if (answer.value() != null) {
                 List<NodeAddress> members = new ArrayList<>();
                 for (Member member : answer.value().getMembersList()) {
                     members.add(new NodeAddress(member.getNode(), HostPort.parse(member.getClientAddress())));
+                }
+                for (NodeAnswer<Welcome> other : welcomes) {
+                    if (GroupIds.isForeign(other, answer.value()) && !members.contains(other.address())) {
+                        members.add(other.address()); // so that the caller notices the second group
+                    }
                 }
                 return members;
             }
@@ -147,7 +180,7 @@ final class NodeRequests {
         throw noneReachable(welcomes);
     }
 
-    /** Like {@link #members}, but asks the group for further members if {@code node} is not among them. */
+    /** Like {@link #members(GroupOptions)}, but asks the group for further members if {@code node} is not among them. */
     static List<NodeAddress> membersWith(GroupOptions group, String node)
             throws ConfigException, CommandException, InterruptedException {
         List<NodeAddress> members = members(group);

@@ -52,7 +52,8 @@ final class QueryCommand extends GroupCommand {
             return ExitCode.OK.code();
         }
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        ClientOptions options = new ClientOptions(group.addresses(), group.group(), id, 1, group.left(), group.tls());
+        ClientOptions options =
+                new ClientOptions(group.addresses(), group.group(), id, 1, group.left(), group.tls(), group.groupId());
 
         try (GroupClient client = GroupClient.connect(options)) {
             byte[] answer = GroupAnswers.await(client.query(query), group, "the query got no answer");

@@ -76,10 +76,10 @@ final class StatusCommand extends GroupCommand {
             lines.forEach(out::println);
         }
         out.flush();
+        GroupIds.requireOne(answers);
         if (answers.stream().allMatch(answer -> answer.value() == null)) {
             throw NodeRequests.noneReachable(answers);
         }
-        GroupIds.requireOne(answers);
         if (self) {
             for (NodeAnswer<Status> answer : answers) {
                 requireHealth(answer.value());
@@ -94,7 +94,7 @@ final class StatusCommand extends GroupCommand {
                     ExitCode.FAILED,
                     "this node is not ready: node=" + status.getNode() + ", " + status.getReadyReason());
         }
-        if (status == null || status.getInstancesList().stream().anyMatch(StatusCommand::isHealthy)) {
+        if (status == null || hasHealthyInstance(status)) {
             return;
         }
         String instances = status.getInstancesList().stream()
@@ -104,6 +104,10 @@ final class StatusCommand extends GroupCommand {
                 ExitCode.FAILED,
                 "this node has no trusted instance: node=" + status.getNode() + ", " + instances
                         + "; see its log for the cause");
+    }
+
+    static boolean hasHealthyInstance(Status status) {
+        return status.getInstancesList().stream().anyMatch(StatusCommand::isHealthy);
     }
 
     private static boolean isHealthy(InstanceStatus instance) {

@@ -86,7 +86,8 @@ final class SubmitCommand extends GroupCommand {
 
     private ClientOptions options(long id, Duration deadline) throws Exception {
         try {
-            return new ClientOptions(group.addresses(), group.group(), id, window, deadline, group.tls());
+            return new ClientOptions(
+                    group.addresses(), group.group(), id, window, deadline, group.tls(), group.groupId());
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()), e);
         }

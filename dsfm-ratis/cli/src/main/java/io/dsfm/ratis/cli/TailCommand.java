@@ -91,6 +91,7 @@ final class TailCommand extends GroupCommand {
         TextFormat format = text.format(group);
         StreamOptions options = StreamOptions.builder(group.addresses())
                 .group(group.group())
+                .groupId(group.groupId())
                 .from(from)
                 .filter(new ResultFilter(Set.copyOf(clients), eventTypes(format)))
                 .source(source)

@@ -34,6 +34,7 @@ final class ClientAgent implements NodeLink.Listener {
     private final ClientSession session;
     private final QueryTracker queries = new QueryTracker();
     private final Routes routes;
+    private final GroupPin pin;
     private final LeaderSearch search;
     private final Backoff pause;
     private final LeaderWatch watch = new LeaderWatch();
@@ -72,6 +73,7 @@ final class ClientAgent implements NodeLink.Listener {
         this.session = session;
         alarm = new Alarm(eventLoop, this::onTimer);
         routes = new Routes(options.addresses());
+        pin = new GroupPin(options.groupId(), this);
         search =
                 new LeaderSearch(options.addresses(), random, address -> open(address, options.group(), options.tls()));
         pause = new Backoff(random, LONGEST_PAUSE_NANOS);
@@ -81,7 +83,7 @@ final class ClientAgent implements NodeLink.Listener {
         long now = ClientClock.nanos();
         // Only the leader is worth a tunnel: any reachable node reports leader changes.
         Route route = routes.next(address, transport.usesSockets() && search.isSought(address), now);
-        return new NodeLink(transport, eventLoop, route, routes, group, tls, this, now);
+        return new NodeLink(transport, eventLoop, route, routes, group, tls, pin, now);
     }
 
     void start() {

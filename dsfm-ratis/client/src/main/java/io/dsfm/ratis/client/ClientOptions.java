@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param window the maximum requests in flight, 1 to 65,536; the group may grant fewer
  * @param deadline the default timeout of a request; positive
  * @param tls the TLS settings; null for a group without TLS
+ * @param groupId the expected group id, as {@code dsfm status} shows it; if empty, the client keeps to the first group
+ *     that serves it
  */
 public record ClientOptions(
         List<HostPort> addresses,
@@ -25,7 +27,19 @@ public record ClientOptions(
         long clientId,
         int window,
         Duration deadline,
-        @Nullable ClientTls tls) {
+        @Nullable ClientTls tls,
+        String groupId) {
+
+    /** Creates options without a group id. */
+    public ClientOptions(
+            List<HostPort> addresses,
+            String group,
+            long clientId,
+            int window,
+            Duration deadline,
+            @Nullable ClientTls tls) {
+        this(addresses, group, clientId, window, deadline, tls, "");
+    }
 
     /** Creates options without TLS. */
     public ClientOptions(List<HostPort> addresses, String group, long clientId, int window, Duration deadline) {
@@ -35,6 +49,7 @@ public record ClientOptions(
     /** Validates the options. */
     public ClientOptions {
         addresses = List.copyOf(addresses);
+        groupId = GroupPin.parse(groupId);
         require(!addresses.isEmpty(), "addresses", addresses, "at least one address");
         require(clientId > 0, "clientId", clientId, "a number above 0");
         require(window >= 1 && window <= 65_536, "window", window, "1 to 65536");
@@ -58,7 +73,7 @@ public record ClientOptions(
 
     /** Returns a copy with the given TLS settings; null disables TLS. */
     public ClientOptions with(@Nullable ClientTls other) {
-        return new ClientOptions(addresses, group, clientId, window, deadline, other);
+        return new ClientOptions(addresses, group, clientId, window, deadline, other, groupId);
     }
 
     private static void require(boolean holds, String name, Object value, String accepted) {
@@ -80,6 +95,7 @@ public record ClientOptions(
 
         private final List<HostPort> addresses;
         private String group = "";
+        private String groupId = "";
         private long clientId;
         private int window = DEFAULT_WINDOW;
         private Duration deadline = DEFAULT_DEADLINE;
@@ -93,6 +109,15 @@ public record ClientOptions(
         /** Sets the expected group name, which the nodes check. By default any group is accepted. */
         public Builder group(String name) {
             group = name;
+            return this;
+        }
+
+        /**
+         * Sets the expected group id, as {@code dsfm status} shows it. Nodes with another id are refused. By default the
+         * client keeps to the first group that serves it.
+         */
+        public Builder groupId(String id) {
+            groupId = id;
             return this;
         }
 
@@ -129,7 +154,7 @@ public record ClientOptions(
          * @throws IllegalArgumentException if a value is out of range; the message names it and the accepted range
          */
         public ClientOptions build() {
-            return new ClientOptions(addresses, group, clientId, window, deadline, tls);
+            return new ClientOptions(addresses, group, clientId, window, deadline, tls, groupId);
         }
     }
 }

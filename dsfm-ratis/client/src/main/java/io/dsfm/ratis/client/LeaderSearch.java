@@ -57,6 +57,8 @@ final class LeaderSearch {
     private String lastFailure = "none";
     /** A node's own report of why it cannot lead; empty for none. */
     private String trouble = "";
+    /** Describes a node of another group of the same name; empty for none. */
+    private String foreign = "";
     /** The client address of the leader that a node reported most recently; empty for none. */
     private String named = "";
     /** Like {@link #named}, but kept when a link fails. */
@@ -107,7 +109,8 @@ final class LeaderSearch {
 
     /** Why there is no leader or why the last link failed, for error messages. */
     String lastFailure() {
-        return trouble.isEmpty() ? lastFailure : trouble;
+        String failure = trouble.isEmpty() ? lastFailure : trouble;
+        return foreign.isEmpty() || failure.contains(foreign) ? failure : failure + "; " + foreign;
     }
 
     /** Whether every known address belongs to an incompatible node, such as a node of another group. */
@@ -141,6 +144,7 @@ final class LeaderSearch {
 
     /** Resets the backoff after a successful response, so that the next search starts immediately. */
     void onProgress() {
+        foreign = "";
         trouble = "";
         endpoints.values().forEach(endpoint -> {
             endpoint.backoff.reset();
@@ -210,6 +214,7 @@ final class LeaderSearch {
         if (endpoint != null && endpoint.link == link) {
             endpoint.link = null;
             endpoint.isIncompatible = link.isIncompatible();
+            foreign = link.isForeign() ? link.address() + " " + reason : foreign;
             if (endpoint.address.equals(named)) {
                 named = ""; // so that the client reconnects immediately if this address is named as leader again
             }

@@ -70,6 +70,7 @@ final class NodeLink {
 
     private boolean isIncompatible;
     private volatile boolean wasConnected;
+    private boolean isForeign;
     private boolean closed;
     private long askedNanos;
     /** When the last frame arrived. */
@@ -174,6 +175,18 @@ final class NodeLink {
     /** Asks for the leader, unless a response is already outstanding. The node replies with a {@link Welcome}. */
     void askLeader(long nowNanos) {
         ask(ClientFrame.newBuilder().setHello(WireProtocol.hello(group)).build(), nowNanos);
+    }
+
+    /** Closes the link to a node that this client must never use. */
+    void reject(String reason) {
+        isIncompatible = true;
+        isForeign = true;
+        close(reason);
+    }
+
+    /** Whether the link was closed by {@link #reject}. */
+    boolean isForeign() {
+        return isForeign;
     }
 
     void close(String reason) {

@@ -30,6 +30,8 @@ final class StreamEndpoints {
     private final Map<HostPort, Long> truncated = new HashMap<>();
     /** The nodes that have been unreachable since the first node was added to {@link #truncated}. */
     private final Set<HostPort> failed = new HashSet<>();
+    /** The nodes that have had another group id since the last successful subscription. */
+    private final Set<HostPort> foreign = new HashSet<>();
 
     StreamEndpoints(List<HostPort> addresses) {
         this.addresses = new ArrayList<>(addresses.stream().distinct().toList());
@@ -82,8 +84,15 @@ final class StreamEndpoints {
     /** The current node has accepted the subscription. */
     void onFound() {
         abandoned = 0;
+        foreign.clear();
         truncated.clear();
         failed.clear();
+    }
+
+    /** The current node belongs to another group of the same name. Returns whether all nodes do. */
+    boolean onForeign() {
+        foreign.add(current());
+        return foreign.containsAll(addresses);
     }
 
     /** The current node is unreachable. */

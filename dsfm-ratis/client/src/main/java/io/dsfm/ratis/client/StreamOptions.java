@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param windowBytes the flow-control window: the maximum bytes of results in flight or buffered, 1 KiB to 64 MiB; the
  *     node may grant less
  * @param tls the TLS settings; null for a group without TLS
+ * @param groupId the expected group id, as {@code dsfm status} shows it; if empty, the stream keeps to the first group
+ *     that serves it
  */
 public record StreamOptions(
         List<HostPort> addresses,
@@ -30,7 +32,8 @@ public record StreamOptions(
         ResultFilter filter,
         Source source,
         int windowBytes,
-        @Nullable ClientTls tls) {
+        @Nullable ClientTls tls,
+        String groupId) {
 
     /** Start after the newest result on the first node that answers. */
     public static final long NEXT = 0;
@@ -70,9 +73,22 @@ public record StreamOptions(
         public static final Source FOLLOWER = SECONDARY;
     }
 
+    /** Creates options without a group id. */
+    public StreamOptions(
+            List<HostPort> addresses,
+            String group,
+            long from,
+            ResultFilter filter,
+            Source source,
+            int windowBytes,
+            @Nullable ClientTls tls) {
+        this(addresses, group, from, filter, source, windowBytes, tls, "");
+    }
+
     /** Validates the options. */
     public StreamOptions {
         addresses = List.copyOf(addresses);
+        groupId = GroupPin.parse(groupId);
         require(!addresses.isEmpty(), "addresses", addresses, "at least one address");
         require(from >= OLDEST, "from", from, "a sequence from 1, NEXT or OLDEST");
         require(
@@ -113,22 +129,22 @@ public record StreamOptions(
 
     /** Returns a copy with the given filter. */
     public StreamOptions with(ResultFilter wanted) {
-        return new StreamOptions(addresses, group, from, wanted, source, windowBytes, tls);
+        return new StreamOptions(addresses, group, from, wanted, source, windowBytes, tls, groupId);
     }
 
     /** Returns a copy with the given source. */
     public StreamOptions with(Source wanted) {
-        return new StreamOptions(addresses, group, from, filter, wanted, windowBytes, tls);
+        return new StreamOptions(addresses, group, from, filter, wanted, windowBytes, tls, groupId);
     }
 
     /** Returns a copy with the given window. */
     public StreamOptions withWindowBytes(int bytes) {
-        return new StreamOptions(addresses, group, from, filter, source, bytes, tls);
+        return new StreamOptions(addresses, group, from, filter, source, bytes, tls, groupId);
     }
 
     /** Returns a copy with the given TLS settings; null disables TLS. */
     public StreamOptions with(@Nullable ClientTls other) {
-        return new StreamOptions(addresses, group, from, filter, source, windowBytes, other);
+        return new StreamOptions(addresses, group, from, filter, source, windowBytes, other, groupId);
     }
 
     private static void require(boolean holds, String name, Object value, String accepted) {
@@ -147,6 +163,7 @@ public record StreamOptions(
 
         private final List<HostPort> addresses;
         private String group = "";
+        private String groupId = "";
         private long from = NEXT;
         private ResultFilter filter = ResultFilter.ALL;
         private Source source = Source.ANY;
@@ -160,6 +177,15 @@ public record StreamOptions(
         /** Sets the expected group name, which the nodes check. By default any group is accepted. */
         public Builder group(String name) {
             group = name;
+            return this;
+        }
+
+        /**
+         * Sets the expected group id, as {@code dsfm status} shows it. Nodes with another id are refused. By default the
+         * stream keeps to the first group that serves it.
+         */
+        public Builder groupId(String id) {
+            groupId = id;
             return this;
         }
 
@@ -199,7 +225,7 @@ public record StreamOptions(
          * @throws IllegalArgumentException if a value is out of range; the message names it and the accepted range
          */
         public StreamOptions build() {
-            return new StreamOptions(addresses, group, from, filter, source, windowBytes, tls);
+            return new StreamOptions(addresses, group, from, filter, source, windowBytes, tls, groupId);
         }
     }
 }

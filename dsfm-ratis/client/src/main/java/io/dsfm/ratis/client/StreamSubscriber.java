@@ -51,6 +51,7 @@ final class StreamSubscriber {
     private final StreamBuffer buffer;
     private final StreamEndpoints endpoints;
     private final Routes routes;
+    private final GroupPin pin;
     private final Backoff backoff;
     private @Nullable NodeLink link;
     private final ResponseTimeout timeout = new ResponseTimeout();
@@ -87,6 +88,7 @@ final class StreamSubscriber {
         this.endpoints = new StreamEndpoints(options.addresses());
         this.routes = new Routes(options.addresses());
         this.backoff = new Backoff(random, LONGEST_WAIT_NANOS);
+        this.pin = new GroupPin(options.groupId(), new Listener());
         this.next = options.from();
         this.disconnectedNanos = ClientClock.nanos();
     }
@@ -139,8 +141,7 @@ final class StreamSubscriber {
         atNanos = nowNanos;
         askedNanos = nowNanos;
         Route route = routes.next(endpoints.current(), transport.usesSockets(), nowNanos);
-        link = new NodeLink(
-                transport, eventLoop, route, routes, options.group(), options.tls(), new Listener(), nowNanos);
+        link = new NodeLink(transport, eventLoop, route, routes, options.group(), options.tls(), pin, nowNanos);
     }
 
     private void onTimer() {
@@ -363,6 +364,9 @@ final class StreamSubscriber {
                     return;
                 }
                 endpoints.onFailed();
+                if (from.isForeign() && endpoints.onForeign()) {
+                    end(Reason.CONTRADICTED, 0, "no node of the group is left: " + lastFailure);
+                }
                 if (endpoints.areAllTruncated()) {
                     end(Reason.TOO_OLD, endpoints.oldestSequence(), "no other node is reachable: " + lastFailure);
                 }

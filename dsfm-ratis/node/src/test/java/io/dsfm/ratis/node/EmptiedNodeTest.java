@@ -8,6 +8,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig.Release;
+import io.dsfm.ratis.config.SupersededData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +133,10 @@ final class EmptiedNodeTest {
                             .allMatch(node -> group.status(node).getWarningsList().stream()
                                     .anyMatch(warning -> warning.contains("group id mismatch"))));
             assertThat(group.status("n1").getGroupIdentity()).isNotEqualTo(identity("n2"));
+            for (String node : List.of("n2", "n3")) {
+                assertThatThrownBy(group.node(node)::awaitTermination).hasMessageContaining("started a second group");
+            }
+            assertThat(directory.resolve("n1").resolve(SupersededData.FILE)).doesNotExist();
         }
     }
 

@@ -97,11 +97,19 @@ final class ObserverTest {
             client.submit(input("3")).get(30, TimeUnit.SECONDS);
             assertThat(group.digestsAt(3)).as("it has got everything anew").hasSize(3);
 
+            TestGroup.eventually(
+                    "the observer is ready", () -> group.status("n3").getReady());
+
             group.stop("n2");
 
             assertThat(client.submit(input("4"))).as("one of two that vote").isNotDone();
             TimeUnit.SECONDS.sleep(2); // for an election, if there were one
             assertThat(List.of("n1", "n3")).noneMatch(node -> group.node(node).isLeaderReady());
+            TestGroup.eventually(
+                    "neither is ready, and the observer knows no leader",
+                    () -> !group.status("n1").getReady()
+                            && !group.status("n3").getReady()
+                            && group.status("n3").getMetricsOrThrow("raft.leaderKnown") == 0);
         }
     }
 }

@@ -118,6 +118,9 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
             groupId = introduction.get().identity().getAsLong();
             if (hello.identity() != Introduction.NONE) {
                 receiver.onData(hello.from());
+                if (hello.to().equals(self)) {
+                    introduction.get().claims().onClaim(hello.from(), hello.identity(), hello.claim());
+                }
             }
         }
         HelloCheck.require(

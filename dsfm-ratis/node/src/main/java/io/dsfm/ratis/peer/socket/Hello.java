@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peer.socket;
 
+import io.dsfm.ratis.peer.Claim;
 import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.wire.ProtocolRange;
@@ -22,6 +23,7 @@ import java.io.UncheckedIOException;
  * @param identity the group id of its data; {@link Introduction#NONE} if it has no data or is an older version
  * @param knowsChanges whether it supports membership changes
  * @param addresses its addresses for clients
+ * @param claim how firmly its group claims the receiver
  */
 record Hello(
         String group,
@@ -32,7 +34,8 @@ record Hello(
         int specificationVersion,
         long identity,
         boolean knowsChanges,
-        ClientAddresses addresses) {
+        ClientAddresses addresses,
+        Claim claim) {
 
     /** An omitted value, which matches any other. */
     static final String UNKNOWN = "";
@@ -58,7 +61,8 @@ record Hello(
                 specificationVersion,
                 identity,
                 false,
-                ClientAddresses.UNKNOWN);
+                ClientAddresses.UNKNOWN,
+                Claim.IMPLIED);
     }
 
     /** The hello of a node that sends no {@link Introduction}. */
@@ -68,7 +72,7 @@ record Hello(
 
     Hello with(ClientAddresses own) {
         return new Hello(
-                group, from, to, membersDigest, application, specificationVersion, identity, knowsChanges, own);
+                group, from, to, membersDigest, application, specificationVersion, identity, knowsChanges, own, claim);
     }
 
     byte[] encode() {
@@ -89,6 +93,8 @@ record Hello(
             out.writeInt(VERSIONS.newest());
             out.writeUTF(addresses.client());
             out.writeUTF(addresses.external());
+            out.writeLong(claim.sinceMillis());
+            out.writeBoolean(claim.hasLeader());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -120,8 +126,18 @@ record Hello(
         }
         ClientAddresses addresses =
                 in.available() > 0 ? new ClientAddresses(in.readUTF(), in.readUTF()) : ClientAddresses.UNKNOWN;
+        Claim claim = in.available() > 0 ? new Claim(in.readLong(), in.readBoolean()) : Claim.IMPLIED;
         return new Hello(
-                group, from, to, membersDigest, application, specificationVersion, identity, knowsChanges, addresses);
+                group,
+                from,
+                to,
+                membersDigest,
+                application,
+                specificationVersion,
+                identity,
+                knowsChanges,
+                addresses,
+                claim);
     }
 
     private static IOException unknown(int magic, ProtocolRange spoken) {

@@ -73,6 +73,7 @@ final class HelloCheck {
                 self.specificationVersion().getAsInt(),
                 self.identity().getAsLong(),
                 true,
-                address.addresses());
+                address.addresses(),
+                self.claims().claimOn(address.to()));
     }
 }

@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 public final class PeerSockets implements PeerNetwork {
 
     private static final long CLOSE_MILLIS = 1_000;
+    /** How long running nodes get to call: one reconnect interval, with a margin. */
+    private static final long CALLERS_MILLIS = 300;
+    /** The same for a node that lists no other, and so has no other source of information. */
+    private static final long LONE_CALLERS_MILLIS = 1_000;
 
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final String group;
@@ -54,6 +58,7 @@ public final class PeerSockets implements PeerNetwork {
     private final @Nullable NodeTls tls;
     private final EventLoopGroup eventLoops;
     private final ChannelGroup accepted = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final FirstCallers firstCallers;
     private volatile @Nullable Channel server;
     /** Null until the links are started. */
     private @Nullable PeerReceiver startedFor;
@@ -98,6 +103,7 @@ public final class PeerSockets implements PeerNetwork {
         this.bind = bind;
         this.eventLoops = eventLoops;
         this.answerTimeoutNanos = answerTimeout.toNanos();
+        this.firstCallers = new FirstCallers(others.isEmpty() ? LONE_CALLERS_MILLIS : CALLERS_MILLIS);
         others.forEach((node, address) -> links.put(node, link(node, List.of(address))));
     }
 
@@ -156,6 +162,7 @@ public final class PeerSockets implements PeerNetwork {
         String from = hello.from();
         supportsChanges.put(from, hello.knowsChanges());
         declared.put(from, hello.addresses());
+        firstCallers.onWelcome(peer.channel());
         if (hello.knowsChanges()) {
             connected.put(from, peer);
             peer.channel().closeFuture().addListener(closed -> connected.remove(from, peer));
@@ -178,6 +185,11 @@ public final class PeerSockets implements PeerNetwork {
     }
 
     @Override
+    public boolean hasHeardCallers() {
+        return firstCallers.areHeard();
+    }
+
+    @Override
     public String refusal(String node) {
         PeerLink link = links.get(node);
         return link == null ? "" : link.refusal();
@@ -189,6 +201,7 @@ public final class PeerSockets implements PeerNetwork {
                 .group(eventLoops)
                 .channel(SocketTransport.INSTANCE.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
+                .handler(firstCallers)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childHandler(new ChannelInitializer<>() {
                     @Override

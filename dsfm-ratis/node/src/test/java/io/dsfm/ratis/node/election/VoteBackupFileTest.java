@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.JoinState;
+import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.node.log.StoredVote;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,6 +52,20 @@ final class VoteBackupFileTest {
         later.write(segments);
         VoteFileRepair.restore(directory, segments, -1, 0, members, true, JoinState.empty(1));
         assertThat(StoredVote.read(segments)).isEqualTo(later);
+    }
+
+    /** Ratis cannot advance a non-voter's term, so such a node could never rejoin. */
+    @Test
+    void onlyAVoterWithAnEmptiedVoteFileMustRejoin() throws Exception {
+        Path segments = Files.createDirectories(directory.resolve("segments"));
+        JoinState full = JoinState.empty(1).withStatus(JoinStatus.FULL);
+        for (boolean isVoter : List.of(false, true)) {
+            Files.write(segments.resolve(StoredVote.FILE), new byte[0]);
+
+            JoinState repaired = VoteFileRepair.restore(directory, segments, -1, 0, List.of("n1", "n2"), isVoter, full);
+
+            assertThat(repaired.status()).isEqualTo(isVoter ? JoinStatus.JOINING : JoinStatus.FULL);
+        }
     }
 
     private void vote(StoredVote vote) throws Exception {

@@ -3,6 +3,7 @@ package io.dsfm.ratis.peer.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.peer.Claim;
 import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerMessage;
@@ -19,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 final class AcceptedPeerTest {
 
-    /** Two empty strings. */
-    private static final int NO_ADDRESSES_BYTES = 4;
+    /** Two empty addresses and the claim. */
+    private static final int LATEST_FIELDS_BYTES = 4 + 9;
 
     @Test
     void welcomesANodeWithTheSameMembers() {
@@ -53,13 +54,13 @@ final class AcceptedPeerTest {
 
     @Test
     void aHelloWithoutADigestIsOneOfANodeThatDoesNotTell() throws Exception {
-        byte[] old = cut(new Hello("g", "n2", "n1", "").encode(), 2 + 2 + 4 + 8 + 1 + 4 + NO_ADDRESSES_BYTES);
+        byte[] old = cut(new Hello("g", "n2", "n1", "").encode(), 2 + 2 + 4 + 8 + 1 + 4 + LATEST_FIELDS_BYTES);
         assertThat(Hello.decode(old)).isEqualTo(new Hello("g", "n2", "n1", Hello.UNKNOWN));
     }
 
     @Test
     void aHelloThatEndsWithTheDigestIsOneOfANodeThatDoesNotTellWhatItRuns() throws Exception {
-        byte[] old = cut(new Hello("g", "n2", "n1", "same").encode(), 2 + 4 + 8 + 1 + 4 + NO_ADDRESSES_BYTES);
+        byte[] old = cut(new Hello("g", "n2", "n1", "same").encode(), 2 + 4 + 8 + 1 + 4 + LATEST_FIELDS_BYTES);
         assertThat(Hello.decode(old)).isEqualTo(new Hello("g", "n2", "n1", "same"));
         assertThat(answer(Hello.decode(old), "n1", "n2")).isEqualTo("welcome");
     }
@@ -70,16 +71,16 @@ final class AcceptedPeerTest {
         Hello declaring = plain.with(new ClientAddresses("n2:8000", "localhost:8102"));
 
         assertThat(Hello.decode(declaring.encode())).isEqualTo(declaring);
-        assertThat(Hello.decode(cut(plain.encode(), NO_ADDRESSES_BYTES))).isEqualTo(plain);
+        assertThat(Hello.decode(cut(plain.encode(), LATEST_FIELDS_BYTES))).isEqualTo(plain);
     }
 
     /** Which speaks today's protocol too, and has more to say. */
     @Test
     void welcomesANodeOfTheNextRelease() throws Exception {
-        Hello hello = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN);
+        Hello hello = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED);
         byte[] today = hello.encode();
         byte[] next = Arrays.copyOf(today, today.length + 10);
-        next[today.length - NO_ADDRESSES_BYTES - 1] = 2;
+        next[today.length - LATEST_FIELDS_BYTES - 1] = 2;
 
         assertThat(Hello.decode(next)).isEqualTo(hello);
         assertThat(answer(Hello.decode(next), "n1", "n2")).isEqualTo("welcome");

@@ -1,0 +1,90 @@
+package io.dsfm.ratis.cli;
+
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.proto.Status;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.IDefaultValueProvider;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/**
+ * Polls all members for a command that waits for the group to reach some state, and shows why it is waiting.
+ *
+ * <p>Threading: the main thread.
+ */
+final class GroupWait {
+
+    /** Keeps a hung node from using up the whole deadline. */
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(5);
+    /** Lets the last poll before the deadline get answers. */
+    private static final Duration POLL_TIMEOUT_MIN = Duration.ofSeconds(1);
+
+    private static final long PAUSE_MILLIS = 250;
+    private static final long REPORT_NANOS = Duration.ofSeconds(3).toNanos();
+
+    private final GroupOptions group;
+    private final PrintWriter err;
+    private List<NodeAddress> members = List.of();
+    private long reportedNanos = System.nanoTime();
+
+    /** Gives these commands a deadline that allows for a node's start. */
+    static final class LongDeadline implements IDefaultValueProvider {
+        @Override
+        public @Nullable String defaultValue(ArgSpec argument) {
+            return argument instanceof OptionSpec option && option.longestName().equals("--deadline") ? "5m" : null;
+        }
+    }
+
+    GroupWait(GroupOptions group, PrintWriter err) {
+        this.group = group;
+        this.err = err;
+    }
+
+    /** Returns the status of every member, waiting until at least one answers. */
+    List<NodeAnswer<Status>> poll() throws ConfigException, CommandException, InterruptedException {
+        while (true) {
+            try {
+                members = members.isEmpty() ? NodeRequests.members(group, timeout()) : members;
+                List<NodeAnswer<Status>> answers = NodeRequests.glanceAtAll(members, group, timeout());
+                members = answers.stream().map(NodeAnswer::address).toList();
+                if (answers.stream().allMatch(answer -> answer.value() == null)) {
+                    throw NodeRequests.noneReachable(answers);
+                }
+                return answers;
+            } catch (CommandException e) {
+                if (!pause("no node can be reached")) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Sends a request to one node. */
+    <T> NodeAnswer<T> ask(NodeAddress node, NodeRequests.Request<T> request) throws ConfigException, CommandException {
+        NodeAnswer<T> answer = NodeRequests.ask(node, group, timeout(), request);
+        NodeRequests.requirePermitted(List.of(answer));
+        return answer;
+    }
+
+    private Duration timeout() {
+        Duration left = group.left().plus(POLL_TIMEOUT_MIN);
+        return left.compareTo(POLL_TIMEOUT) < 0 ? left : POLL_TIMEOUT;
+    }
+
+    /** Pauses before the next poll, or returns false if the deadline has passed. */
+    boolean pause(String reason) throws InterruptedException {
+        if (GroupLeader.isOver(group)) {
+            return false;
+        }
+        if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
+            reportedNanos = System.nanoTime();
+            err.println("waiting: " + reason);
+            err.flush();
+        }
+        Thread.sleep(PAUSE_MILLIS);
+        return true;
+    }
+}

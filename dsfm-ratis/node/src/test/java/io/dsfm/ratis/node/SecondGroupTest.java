@@ -1,0 +1,143 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.LedgerMachine.input;
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.StreamEndedException;
+import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.config.Bootstrap;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Two groups under one name. */
+@Tag("slow")
+@Timeout(120)
+final class SecondGroupTest {
+
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aNodeThatStartedAGroupAloneServesNoOldClientAndStopsWhenItsGroupReturns() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
+                GroupClient client = group.client()) {
+            client.submit(input("one")).get(30, TimeUnit.SECONDS);
+            group.digestsAt(1);
+            String established = awaitId(group, "n2");
+            assertThat(client.query(new byte[0])).succeedsWithin(TestGroup.PATIENCE);
+            NODES.forEach(group::stop);
+            FileTree.delete(directory.resolve("n1"));
+            NodeConfig alone =
+                    group.config("n1").withMembers(List.of(group.config("n1").self()));
+            DsfmNode second = group.start("n1", alone);
+            assertThat(awaitId(group, "n1")).isNotEqualTo(established);
+
+            assertThat(client.query(new byte[0], Duration.ofSeconds(2)))
+                    .failsWithin(TestGroup.PATIENCE)
+                    .withThrowableThat()
+                    .withMessageContaining("another group of this name");
+            List<HostPort> first = List.of(alone.self().clientAddress());
+            try (GroupClient pinned = GroupClient.connect(
+                            ClientOptions.builder(first).groupId(established).build());
+                    ResultStream stream = ResultStream.open(
+                            StreamOptions.builder(first).groupId(established).build())) {
+                assertThat(pinned.submit(input("two")))
+                        .failsWithin(TestGroup.PATIENCE)
+                        .withThrowableThat()
+                        .withMessageContaining("accepted: " + established);
+                assertThatThrownBy(stream::take)
+                        .isInstanceOf(StreamEndedException.class)
+                        .hasMessageContaining(established);
+            }
+
+            group.startAllOf("n2", "n3");
+
+            assertThatThrownBy(second::awaitTermination).hasMessageContaining("started a second group");
+            assertThat(group.status("n1").getReady()).isFalse();
+            assertThat(client.submit(input("three")).get(30, TimeUnit.SECONDS).sequence())
+                    .isEqualTo(2);
+            group.stop("n1");
+            assertThatThrownBy(() -> group.start("n1", alone))
+                    .isInstanceOf(DamagedDataException.class)
+                    .hasMessageContaining(established);
+        }
+    }
+
+    @Test
+    void aStaleDiskFromAnEarlierGroupStopsNobodyAndServesNothing() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+            awaitId(group, "n3");
+            NODES.forEach(group::stop);
+            for (String node : NODES) {
+                Files.move(directory.resolve(node), directory.resolve("earlier-" + node));
+            }
+            group.start();
+            NODES.forEach(node ->
+                    eventually(node + " is ready", () -> group.status(node).getReady()));
+            group.stop("n3");
+            FileTree.delete(directory.resolve("n3"));
+            Files.move(directory.resolve("earlier-n3"), directory.resolve("n3"));
+
+            group.start("n3");
+
+            NODES.forEach(node -> eventually(
+                    node + " has heard the other group's claim",
+                    () -> !group.node(node).parts().peers.rivals().warnings().isEmpty()));
+            eventually(
+                    "n3 refuses", () -> group.node("n3").parts().peers.rivals().refusal() != null);
+            try (GroupClient client = group.clientOf("n3");
+                    ResultStream stream = ResultStream.open(StreamOptions.builder(
+                                    List.of(group.config("n3").self().clientAddress()))
+                            .from(1)
+                            .build())) {
+                assertThat(client.submit(input("one")).get(30, TimeUnit.SECONDS).sequence())
+                        .isEqualTo(1);
+                assertThat(stream.take().sequence()).isEqualTo(1);
+            }
+        }
+    }
+
+    /** Otherwise the rest of a new group waits for the one node that knows that they have lost nothing. */
+    @Test
+    void everyFounderCanVouchForTheOthers() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
+                .configure(config -> config.with(Bootstrap.NEVER))
+                .start()) {
+            eventually("n1 has bootstrapped the group", () -> {
+                group.node("n1").parts().join.permitBootstrap();
+                return group.node("n1").parts().join.isParticipating();
+            });
+
+            for (String node : NODES) {
+                eventually(
+                        node + " knows all founders",
+                        () -> group.node(node).parts().join.founders().size() == NODES.size());
+            }
+        }
+    }
+
+    private static String awaitId(TestGroup group, String node) {
+        eventually(
+                node + " has a group id",
+                () -> !group.status(node).getGroupIdentity().isEmpty());
+        return group.status(node).getGroupIdentity();
+    }
+}
