@@ -84,7 +84,8 @@ final class GroupHealthTest {
 
         assertThat(both.exitCode()).isEqualTo(1);
         assertThat(both.err()).contains("group id mismatch", id + " on n1");
-        assertThat(run("n1", "submit", "--group-id", id, "hello").exitCode()).isZero();
+        assertThat(run("n1", "submit", "--group-id", id, "--hex", "00").exitCode())
+                .isZero();
         for (List<String> command : List.of(
                 List.of("submit", "--hex", "00"), List.of("tail", "--hex"), List.of("snapshot"), List.of("status"))) {
             CommandRun refused = run(

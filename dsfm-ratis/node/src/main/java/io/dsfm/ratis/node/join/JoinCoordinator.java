@@ -468,6 +468,9 @@ public final class JoinCoordinator {
                     + " (reported by " + otherMembers + "): list them as 'dsfm member list' shows them, and restart it";
         }
         String hint = isAutomatic || isJoining || isObserver ? "" : "; if the group is new, run 'dsfm bootstrap'";
+        if (members.size() == 1 && unlistedNode == null && isAutomatic && !isJoining && !isObserver) {
+            return null; // about to start its group
+        }
         if (members.size() == 1) {
             return "node " + node + " has no data and does not start a new group " + group + ", because "
                     + (unlistedNode == null
