@@ -3,8 +3,8 @@ package io.dsfm.ratis.node.remote;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.host.HostMain;
 import io.dsfm.ratis.host.JvmFlags;
+import io.dsfm.ratis.thread.Nice;
 import io.dsfm.ratis.version.SearchMain;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,9 +34,9 @@ final class HostCommand {
      * On a contended core, this gives a shadow's process a third of the time of a normal thread. At 19 it would get a
      * seventieth, and hardly advance.
      */
-    private static final String NICENESS = "5";
+    private static final int NICENESS = 5;
 
-    private static final List<String> LOW_PRIORITY = lowPriority();
+    private static final List<String> LOW_PRIORITY = Nice.prefix(NICENESS);
 
     private HostCommand() {}
 
@@ -85,17 +85,6 @@ final class HostCommand {
         command.add("-cp");
         command.add(archive.isEmpty() ? JvmFlags.classPath() : JvmFlags.classPathForArchive());
         return command;
-    }
-
-    /** Returns the {@code nice} prefix, or an empty list if it is not on the PATH. */
-    private static List<String> lowPriority() {
-        for (String directory : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1)) {
-            Path nice = Path.of(directory, "nice");
-            if (!directory.isEmpty() && Files.isExecutable(nice)) {
-                return List.of(nice.toString(), "-n", NICENESS);
-            }
-        }
-        return List.of();
     }
 
     /** Reads the feature version from the JDK's {@code release} file, which is faster than starting a JVM. */
