@@ -100,7 +100,7 @@ final class GatedSnapshots {
         final void write(byte[] state, OutputStream out) throws IOException {
             begun.add(node);
             if (failing.contains(node)) {
-                throw new IllegalStateException("planted on " + node);
+                throw new IllegalStateException("injected on " + node);
             }
             writing.add(node);
             try {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Results flow while snapshots are blocked, and every node ends up with a snapshot. */
+/** Results flow while snapshots are blocked, and every node gets a snapshot. */
 @Tag("slow")
 final class SnapshotTurnsGroupTest {
 
@@ -206,7 +206,7 @@ final class SnapshotTurnsGroupTest {
         assertThat(await(taking).sequence()).isEqualTo(5);
 
         gate.failing.add("n1");
-        assertThatThrownBy(() -> await(take("n1"))).hasMessageContaining("planted");
+        assertThatThrownBy(() -> await(take("n1"))).hasMessageContaining("injected");
         assertThat(gate.releases).hasSize(2).allMatch(thread -> thread.startsWith("instance-"));
 
         List<Long> before = group.digestsAt(sequence);

@@ -13,13 +13,19 @@ import java.nio.ByteBuffer;
  */
 final class SnapshotMessages {
 
-    /** Part of an older node's rejection. */
+    /** The rejection of a request that a node does not know. */
     static final String UNSUPPORTED = "not a request: PROGRESS";
 
     static final byte POLL = 1;
     static final byte READ = 2;
 
     private SnapshotMessages() {}
+
+    /** Whether a request failed because the other node does not know it. The oldest versions word that differently. */
+    static boolean isUnsupported(Throwable failure) {
+        String reason = String.valueOf(failure.getMessage());
+        return reason.contains(UNSUPPORTED) || reason.contains("not a question: PROGRESS");
+    }
 
     /** Leader to member: asks for a {@link Report}. See {@link SnapshotTurns.Poll} for the grant. */
     record Poll(long term, long grantIndex) {

@@ -160,7 +160,7 @@ final class SnapshotProtocol implements AutoCloseable {
                 .whenComplete((report, failure) -> update(schedule, current -> {
                     if (failure == null) {
                         current.onReport(node, report);
-                    } else if (String.valueOf(failure.getMessage()).contains(SnapshotMessages.UNSUPPORTED)) {
+                    } else if (SnapshotMessages.isUnsupported(failure)) {
                         current.onReport(node, SnapshotTurns.Report.UNABLE);
                     } else {
                         current.onUnreachable(node);

@@ -43,7 +43,7 @@ final class SnapshotTurns {
     /** After this long, a voter may never catch up, and no longer holds up the others. */
     static final long CATCH_UP_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** The poll interval while no snapshot is needed or under way. */
+    /** The poll interval while no snapshot is needed or in progress. */
     static final long IDLE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /** A member is behind if it has not executed what was committed one to two of these intervals ago. */
     static final long LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -59,7 +59,7 @@ final class SnapshotTurns {
         WAITING,
         /** An instance is paused to write a snapshot. */
         PAUSED,
-        /** It executes entries while a snapshot is under way. */
+        /** It executes entries while a snapshot is in progress. */
         WORKING,
         /** It is loading a snapshot. */
         RESTORING,
@@ -327,6 +327,7 @@ final class SnapshotTurns {
                 .findAny()
                 .isPresent();
         // A leader that hears from no other voter is about to step down, or its followers are about to return.
+        // If neither happens, its log must still be compacted.
         return !isAnyComing
                 && (voters == 1 || answering(member -> member.isVoter).findAny().isPresent());
     }

@@ -28,7 +28,7 @@ import org.slf4j.event.Level;
  * Collects this node's needs for a snapshot, runs one {@link SnapshotJob} at a time to meet them, publishes the result
  * and compacts the log.
  *
- * <p>A frozen view delays nothing, so it is written at once. Otherwise the node {@linkplain #waitingIndex waits} until
+ * <p>A frozen view delays nothing, so it is written immediately. Otherwise the node {@linkplain #waitingIndex waits} until
  * the group's coordination tells it to {@link #pause} an instance or to {@link #fetch} another node's snapshot.
  *
  * <p>Threading: any thread; only {@link #close} blocks. Ratis's apply thread calls {@link #onCommitted}.
@@ -203,7 +203,7 @@ public final class Snapshots {
         return job != null && job.isPausing();
     }
 
-    /** Whether no snapshot is needed or under way. */
+    /** Whether no snapshot is needed or in progress. */
     public synchronized boolean isIdle() {
         return job == null && needs.isEmpty();
     }
@@ -240,7 +240,7 @@ public final class Snapshots {
                 && execution.instances().stream().filter(Instance::isTrusted).count() < 2;
     }
 
-    /** Describes the snapshot that is under way or waiting. */
+    /** Describes the snapshot that is in progress or waiting. */
     public CommandProgress progress() {
         SnapshotJob running = job;
         return running != null

@@ -51,7 +51,7 @@ final class SnapshotFetchTest {
         fetch(request -> {
             if (++requests == 2) {
                 assertThat(file.toFile().delete()).isTrue();
-                return CompletableFuture.failedFuture(PeerException.linkLost("planted"));
+                return CompletableFuture.failedFuture(PeerException.linkLost("injected"));
             }
             return serve(request);
         });
@@ -67,6 +67,16 @@ final class SnapshotFetchTest {
                 .isInstanceOf(SnapshotSource.UnavailableException.class)
                 .hasMessageContaining("n2 cannot read its snapshot");
         assertThat(rejections).isOne();
+    }
+
+    @Test
+    void theRejectionsOfOlderNodesAreToldFromOtherFailures() {
+        assertThat(SnapshotMessages.isUnsupported(new PeerException("node=n2, not a question: PROGRESS")))
+                .isTrue();
+        assertThat(SnapshotMessages.isUnsupported(new PeerException("node=n2, not a request: PROGRESS")))
+                .isTrue();
+        assertThat(SnapshotMessages.isUnsupported(new PeerException("request timed out: message=PROGRESS")))
+                .isFalse();
     }
 
     @Test

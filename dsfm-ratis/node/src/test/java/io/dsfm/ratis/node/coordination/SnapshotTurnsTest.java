@@ -230,7 +230,7 @@ final class SnapshotTurnsTest {
     void theLeaderIsAloneOnlyIfNoMemberCanSupplyASnapshot() {
         members("a", "b", "c");
         needed = committed;
-        assertThat(turns.isLeaderAlone()).as("nobody has reported yet").isFalse();
+        assertThat(turns.isLeaderAlone()).as("no member has reported yet").isFalse();
         node("a").phase = Phase.UNABLE;
         node("b").isDiverged = true;
         node("b").snapshotIndex = committed;
@@ -247,6 +247,8 @@ final class SnapshotTurnsTest {
         all(node -> node.isDown = true);
         run(3 * SECOND);
         assertThat(turns.isLeaderAlone()).as("it has lost its quorum").isFalse();
+        run(SnapshotTurns.CATCH_UP_NANOS_MAX);
+        assertThat(turns.isLeaderAlone()).as("it still leads").isTrue();
     }
 
     @Test
