@@ -329,7 +329,9 @@ final class SnapshotTurns {
         // A leader that hears from no other voter is about to step down, or its followers are about to return.
         // If neither happens, its log must still be compacted.
         return !isAnyComing
-                && (voters == 1 || answering(member -> member.isVoter).findAny().isPresent());
+                && (voters == 1
+                        || nowNanos - neededNanos >= CATCH_UP_NANOS_MAX
+                        || answering(member -> member.isVoter).findAny().isPresent());
     }
 
     /** Returns the members that are paused for a snapshot, or still catching up after one. */
