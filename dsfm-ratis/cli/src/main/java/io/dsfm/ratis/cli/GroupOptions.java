@@ -79,6 +79,13 @@ final class GroupOptions {
     private @Nullable Path tlsKey;
 
     @Option(
+            names = "--tls-server-name",
+            paramLabel = "HOST",
+            split = ",",
+            description = "Also accept a node certificate for this host, when connecting through a forwarded port.")
+    private List<String> serverNames = new ArrayList<>();
+
+    @Option(
             names = "--deadline",
             paramLabel = "DURATION",
             defaultValue = "10s",
@@ -188,18 +195,21 @@ final class GroupOptions {
             NodeConfig known = config();
             NodeConfig.Tls own = known == null ? null : known.tls();
             boolean isCertificateGiven = tlsCertificate != null || tlsKey != null;
-            if (tlsTrust == null && !isCertificateGiven) {
+            if (tlsTrust == null && !isCertificateGiven && serverNames.isEmpty()) {
                 tls = known == null ? null : ClientTls.of(known, String.valueOf(configFile));
             } else if (tlsTrust == null && own == null) {
                 throw new ParameterException(
-                        spec.commandLine(), "--tls-certificate and --tls-key require --tls-trust FILE");
+                        spec.commandLine(),
+                        (isCertificateGiven ? "--tls-certificate and --tls-key require" : "--tls-server-name requires")
+                                + " --tls-trust FILE");
             } else {
                 Path trust = tlsTrust == null ? own.trust() : tlsTrust;
                 boolean isOwn = !isCertificateGiven
                         && own != null
                         && own.clientCertificates() == NodeConfig.ClientCertificates.REQUIRED;
-                tls = ClientTls.builder(trust)
-                        .certificate(isOwn ? own.certificate() : tlsCertificate)
+                ClientTls.Builder builder = ClientTls.builder(trust);
+                serverNames.forEach(builder::serverName);
+                tls = builder.certificate(isOwn ? own.certificate() : tlsCertificate)
                         .key(isOwn ? own.key() : tlsKey)
                         .origin("command line", "--tls-")
                         .build();

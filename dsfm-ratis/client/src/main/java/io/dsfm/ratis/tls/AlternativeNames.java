@@ -67,7 +67,7 @@ final class AlternativeNames {
             InetAddress wanted = address(host);
             return wanted != null && texts(certificate, IP).stream().anyMatch(text -> wanted.equals(address(text)));
         }
-        String wanted = host.toLowerCase(Locale.ROOT);
+        String wanted = host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
         int dot = wanted.indexOf('.');
         List<String> names = hosts(certificate);
         return names.contains(wanted) || dot > 0 && names.contains("*" + wanted.substring(dot));
@@ -105,7 +105,7 @@ final class AlternativeNames {
         return texts;
     }
 
-    private static boolean isAddress(String host) {
+    static boolean isAddress(String host) {
         return host.indexOf(':') >= 0 || host.matches("[0-9.]+");
     }
 

@@ -10,10 +10,18 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A client's TLS settings: the certificate authorities (CAs) that it trusts, and its own certificate if the nodes
@@ -27,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Threading: immutable.
+ * <p>Each new connection uses the current contents of the files, or the last usable ones, so a long-lived client needs no
+ * restart when they are renewed.
+ *
+ * <p>Threading: thread-safe.
  */
 public final class ClientTls {
 
@@ -35,10 +46,28 @@ public final class ClientTls {
     /** How long closing a connection waits to flush the TLS close_notify alert. */
     static final long CLOSE_NOTIFY_MILLIS = 100;
 
-    private final SslContext context;
+    private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
+
+    /** A host name that is valid in the server name extension. */
+    private static final Pattern ROUTABLE_NAME =
+            Pattern.compile("(?i)(?![0-9.]+$)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?(?:\\.(?!$)|$))+");
+
+    private final Supplier<SslContext> context;
 
     ClientTls(SslContext context) {
-        this.context = context;
+        this.context = () -> context;
+    }
+
+    private ClientTls(TlsFiles<SslContext> files) {
+        // Reading three small files costs far less than the handshake that follows, and needs no thread.
+        this.context = () -> {
+            if (files.refresh(false) == TlsFiles.Change.REJECTED) {
+                LOG.warn(
+                        "the TLS files have changed but are unusable, so this client keeps the previous ones: {}",
+                        files.problem());
+            }
+            return files.current();
+        };
     }
 
     /**
@@ -101,12 +130,20 @@ public final class ClientTls {
      * Its certificate must name the advertised host.
      */
     public SslHandler connecting(ByteBufAllocator allocator, HostPort dialed, HostPort advertised) {
-        return connecting(allocator, advertised.host(), dialed.port());
+        SslHandler handler = connecting(allocator, advertised.host(), dialed.port());
+        if (!dialed.host().equals(advertised.host())
+                && ROUTABLE_NAME.matcher(dialed.host()).matches()) {
+            // A proxy that routes by server name knows only the dialed host.
+            SSLParameters parameters = handler.engine().getSSLParameters();
+            parameters.setServerNames(List.of(new SNIHostName(dialed.host())));
+            handler.engine().setSSLParameters(parameters);
+        }
+        return handler;
     }
 
     /** Creates the handler for a connection to {@code host}. It must come first in the pipeline. */
     public SslHandler connecting(ByteBufAllocator allocator, String host, int port) {
-        SslHandler handler = context.newHandler(allocator, host, port);
+        SslHandler handler = context.get().newHandler(allocator, host, port);
         handler.setCloseNotifyFlushTimeout(CLOSE_NOTIFY_MILLIS, TimeUnit.MILLISECONDS);
         return handler;
     }
@@ -129,6 +166,7 @@ public final class ClientTls {
         private final Path trust;
         private @Nullable Path certificate;
         private @Nullable Path key;
+        private final List<String> serverNames = new ArrayList<>();
         private String where = "client TLS";
         private String prefix = "";
 
@@ -142,9 +180,18 @@ public final class ClientTls {
             return this;
         }
 
-        /** Sets the PEM file with the client's private key, in unencrypted PKCS#8. Requires {@link #certificate}. */
+        /** Sets the PEM file with the client's private key, unencrypted. It may be the certificate's file. Requires {@link #certificate}. */
         public Builder key(@Nullable Path file) {
             key = file;
+            return this;
+        }
+
+        /**
+         * Also accepts nodes whose certificates name this host. Use it to connect through a forwarded port or a proxy whose
+         * own host is not in the certificate. May be called several times.
+         */
+        public Builder serverName(String host) {
+            serverNames.add(Objects.requireNonNull(host, "host must not be null"));
             return this;
         }
 
@@ -173,16 +220,19 @@ public final class ClientTls {
                         "is missing",
                         "both " + prefix + "certificate and " + prefix + "key, or neither"));
             }
-            SslContextBuilder builder = SslContextBuilder.forClient()
-                    .trustManager(Trust.load(new NamedFile(where, prefix + "trust", trust))
-                            .factory());
-            if (certificate != null && key != null) {
-                Credentials own = Credentials.load(
-                        new NamedFile(where, prefix + "certificate", certificate),
-                        new NamedFile(where, prefix + "key", key));
-                builder.keyManager(own.key(), own.chain());
-            }
-            return new ClientTls(ClientTls.build(builder.endpointIdentificationAlgorithm("HTTPS")));
+            List<String> names = List.copyOf(serverNames);
+            TlsFiles.Contents files = new TlsFiles.Contents(
+                    certificate == null ? null : new NamedFile(where, prefix + "certificate", certificate),
+                    key == null ? null : new NamedFile(where, prefix + "key", key),
+                    new NamedFile(where, prefix + "trust", trust));
+            return new ClientTls(new TlsFiles<>(files, (own, authorities) -> {
+                SslContextBuilder builder =
+                        SslContextBuilder.forClient().trustManager(new HostCheck(authorities, names));
+                if (own != null) {
+                    builder.keyManager(own.key(), own.chain());
+                }
+                return ClientTls.build(builder.endpointIdentificationAlgorithm("HTTPS"));
+            }));
         }
     }
 }

@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * A certificate chain and its private key.
@@ -37,13 +38,17 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
         if (chain == null || ofChain == null) {
             throw new ConfigException(problems);
         }
-        Credentials loaded = new Credentials(chain, ofChain);
-        if (!loaded.isMatchingPair()) {
+        X509Certificate leaf = chain.stream()
+                .filter(candidate -> isPair(candidate, ofChain))
+                .findFirst()
+                .orElse(null);
+        if (leaf == null) {
             throw key.wrong(
-                    "whose key does not match the certificate in " + certificate.path() + " (" + name(loaded.own())
+                    "whose key does not match the certificate in " + certificate.path() + " (" + name(chain.get(0))
                             + ")",
-                    "the key of the first certificate in '" + certificate.key() + "'");
+                    "the key of the certificate in '" + certificate.key() + "'");
         }
+        Credentials loaded = new Credentials(ordered(leaf, chain), ofChain);
         try {
             loaded.own().checkValidity();
         } catch (CertificateExpiredException | CertificateNotYetValidException e) {
@@ -54,6 +59,27 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
                     "a certificate that is valid now; this machine's clock shows " + Instant.now());
         }
         return loaded;
+    }
+
+    /** Returns the leaf followed by its issuers, as TLS sends them. Files have them in any order, and with duplicates. */
+    private static List<X509Certificate> ordered(X509Certificate leaf, List<X509Certificate> all) {
+        List<X509Certificate> chain = new ArrayList<>();
+        for (X509Certificate next = leaf; next != null; ) {
+            chain.add(next);
+            X500Principal issuer = next.getIssuerX500Principal();
+            next = all.stream()
+                    .filter(other -> !chain.contains(other)
+                            && other.getSubjectX500Principal().equals(issuer))
+                    .findFirst()
+                    .orElse(null);
+        }
+        return chain;
+    }
+
+    /** Omits the key. */
+    @Override
+    public String toString() {
+        return name(own());
     }
 
     X509Certificate own() {
@@ -70,7 +96,7 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /** Checks that the key matches the certificate by signing and verifying a probe. */
-    private boolean isMatchingPair() {
+    private static boolean isPair(X509Certificate certificate, PrivateKey key) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
@@ -81,7 +107,7 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
             signing.initSign(key);
             signing.update(PROBE);
             Signature verifying = Signature.getInstance(algorithm);
-            verifying.initVerify(own().getPublicKey());
+            verifying.initVerify(certificate.getPublicKey());
             verifying.update(PROBE);
             return verifying.verify(signing.sign());
         } catch (GeneralSecurityException e) {

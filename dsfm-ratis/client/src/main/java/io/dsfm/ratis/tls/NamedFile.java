@@ -1,5 +1,7 @@
 package io.dsfm.ratis.tls;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import java.io.IOException;
@@ -15,8 +17,40 @@ import org.jspecify.annotations.Nullable;
  *
  * @param where the configuration file, or "command line"
  * @param key the option's name
+ * @param content the bytes that the file had at some point, one per character; null to read it on demand
  */
-record NamedFile(String where, String key, Path path) {
+record NamedFile(
+        String where, String key, Path path, @Nullable String content) {
+
+    NamedFile(String where, String key, Path path) {
+        this(where, key, path, null);
+    }
+
+    /**
+     * Returns the file with its current content, or with none if it is unreadable. Comparing contents detects every kind of
+     * replacement, whereas timestamps miss copies that preserve them. A pipe keeps the content of its only read.
+     */
+    NamedFile reread() {
+        if (content != null && Files.exists(path) && !Files.isRegularFile(path)) {
+            return this;
+        }
+        try {
+            return new NamedFile(where, key, path, Files.readString(path, ISO_8859_1));
+        } catch (IOException e) {
+            return new NamedFile(where, key, path); // read() reports the cause
+        }
+    }
+
+    /** Returns the path as one word of a shell command. */
+    String shellWord() {
+        return "'" + path.toString().replace("'", "'\\''") + "'";
+    }
+
+    /** Omits the content, which may be a private key. */
+    @Override
+    public String toString() {
+        return key + "=" + path;
+    }
 
     /** Creates the exception for an unusable file. */
     ConfigException wrong(String what, String accepted) {
@@ -25,7 +59,7 @@ record NamedFile(String where, String key, Path path) {
 
     byte[] read(String accepted) throws ConfigException {
         try {
-            return Files.readAllBytes(path);
+            return content == null ? Files.readAllBytes(path) : content.getBytes(ISO_8859_1);
         } catch (NoSuchFileException e) {
             throw wrong("which does not exist", accepted);
         } catch (AccessDeniedException e) {

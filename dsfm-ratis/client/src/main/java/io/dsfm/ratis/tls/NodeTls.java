@@ -1,7 +1,6 @@
 package io.dsfm.ratis.tls;
 
 import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Permission;
 import io.dsfm.ratis.config.Right;
@@ -10,8 +9,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -20,17 +17,18 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,6 +41,8 @@ import org.slf4j.event.Level;
  * <p>A node is identified by the URI {@code dsfm:GROUP/NODE} in its certificate, so neither a trusted client nor
  * another node can impersonate it.
  *
+ * <p>New connections use the files as of the last {@link #poll}. Open connections are not affected by a reload.
+ *
  * <p>Threading: thread-safe.
  */
 public final class NodeTls {
@@ -54,8 +54,12 @@ public final class NodeTls {
     private static final String CLIENTS_TOO =
             "clients must use TLS too: pass --tls-trust to commands, or set ClientOptions.Builder.tls in programs";
 
+    private static final String UNUSABLE =
+            "the TLS files have changed but are unusable, so this node keeps the previous ones: ";
+
     private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
-    private static final Duration EXPIRES_SOON = Duration.ofDays(30);
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_NANOS = TimeUnit.DAYS.toNanos(1);
     private static final long IDLE_SECONDS = 5;
     /** An upper bound; the peer transport applies its own timeouts too. */
     private static final Duration PEER_HANDSHAKE = Duration.ofSeconds(3);
@@ -63,54 +67,47 @@ public final class NodeTls {
     /** Maps a node id to the URI expected in its certificate. */
     private final UnaryOperator<String> identities;
 
-    private final Credentials own;
-    private final Trust trust;
-    private final NodeConfig.ClientCertificates clientCertificates;
+    private final Supplier<NodeContexts> contexts;
+    /** Null if the contexts are fixed. */
+    private final @Nullable TlsFiles<NodeContexts> files;
     /** Empty if clients may do everything. */
     private final List<Permission> permissions;
 
-    private final SslContext toNodes;
-    private final SslContext fromNodes;
-    private final SslContext fromClients;
+    private final Executor reloads = thread("dsfm-tls-files");
+    /** When the next reload is due; null while one is running. */
+    private volatile @Nullable Long pollNanos = System.nanoTime();
+
+    private volatile long warnedNanos = System.nanoTime();
+    /** Whether {@link #connectionProblem} has been logged. Confined to {@link #reloads}. */
+    private boolean isOutageLogged;
+
     private final RateLimitedWarning warning = new RateLimitedWarning();
     /** Every handshake costs a signature, so a burst of connections must not run on the event loop. */
-    private final Executor clientHandshakes = handshakes("dsfm-tls-clients");
+    private final Executor clientHandshakes = thread("dsfm-tls-clients");
     /** Separate from {@link #clientHandshakes}, so that nodes do not queue behind thousands of clients. */
-    private final Executor nodeHandshakes = handshakes("dsfm-tls-nodes");
+    private final Executor nodeHandshakes = thread("dsfm-tls-nodes");
 
     NodeTls(String group, Credentials own, Trust trust, NodeConfig.ClientCertificates clientCertificates) {
-        this(node -> AlternativeNames.ofNode(group, node), own, trust, clientCertificates, List.of());
+        this(
+                node -> AlternativeNames.ofNode(group, node),
+                NodeContexts.of(own, trust, clientCertificates),
+                null,
+                List.of());
     }
 
     private NodeTls(
             UnaryOperator<String> identities,
-            Credentials own,
-            Trust trust,
-            NodeConfig.ClientCertificates clientCertificates,
+            NodeContexts first,
+            @Nullable TlsFiles<NodeContexts> files,
             List<Permission> permissions) {
         this.identities = identities;
-        this.own = own;
-        this.trust = trust;
-        this.clientCertificates = clientCertificates;
+        this.contexts = files == null ? () -> first : files::current;
+        this.files = files;
         this.permissions = permissions;
-        toNodes = ClientTls.build(SslContextBuilder.forClient()
-                .keyManager(own.key(), own.chain())
-                .trustManager(trust.factory())
-                .endpointIdentificationAlgorithm(null)); // the node's URI is verified instead of its host
-        fromNodes = ClientTls.build(SslContextBuilder.forServer(own.key(), own.chain())
-                .trustManager(trust.factory())
-                .clientAuth(ClientAuth.REQUIRE));
-        fromClients = ClientTls.build(SslContextBuilder.forServer(own.key(), own.chain())
-                .trustManager(trust.factory())
-                .clientAuth(
-                        switch (clientCertificates) {
-                            case NONE -> ClientAuth.NONE;
-                            case REQUIRED -> ClientAuth.REQUIRE;
-                        }));
     }
 
     /** A single thread that exits when idle. The number of connections bounds its queue. */
-    private static Executor handshakes(String name) {
+    private static Executor thread(String name) {
         ThreadPoolExecutor executor = new ThreadPoolExecutor(
                 1,
                 1,
@@ -134,20 +131,17 @@ public final class NodeTls {
             return null;
         }
         NamedFile certificate = new NamedFile(where, "tls.certificate", tls.certificate());
-        List<Problem> problems = new ArrayList<>();
-        Credentials own = NamedFile.tryLoad(
-                () -> Credentials.load(certificate, new NamedFile(where, "tls.key", tls.key())), problems);
-        Trust trust = NamedFile.tryLoad(() -> Trust.load(new NamedFile(where, "tls.trust", tls.trust())), problems);
-        if (own == null || trust == null) {
-            throw new ConfigException(problems);
-        }
-        check(config, certificate, own, trust, tls);
+        TlsFiles<NodeContexts> files = new TlsFiles<>(
+                new TlsFiles.Contents(
+                        certificate,
+                        new NamedFile(where, "tls.key", tls.key()),
+                        new NamedFile(where, "tls.trust", tls.trust())),
+                (own, trust) -> {
+                    check(config, certificate, Objects.requireNonNull(own), trust, tls);
+                    return NodeContexts.of(own, trust, tls.clientCertificates());
+                });
         return new NodeTls(
-                node -> AlternativeNames.ofNode(config.group(), node),
-                own,
-                trust,
-                tls.clientCertificates(),
-                tls.permissions());
+                node -> AlternativeNames.ofNode(config.group(), node), files.current(), files, tls.permissions());
     }
 
     private static void check(
@@ -176,47 +170,79 @@ public final class NodeTls {
         }
     }
 
-    /** Returns the earliest expiry in this node's certificate chain. */
+    /** Returns the earliest expiry among this node's certificate, its CAs, and the CAs that it trusts for clients. */
     public Instant expiry() {
-        return own.chain().stream()
-                .map(certificate -> certificate.getNotAfter().toInstant())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
+        return Validity.expiry(contexts.get().validity().first(Instant.now()));
     }
 
     /** Returns why this node's certificates prevent new connections, or null if they do not. Does not block. */
     public @Nullable String connectionProblem() {
-        return Instant.now().isAfter(expiry()) ? "its certificate has expired: expired=" + expiry() : null;
+        return contexts.get().validity().problem(Instant.now());
     }
 
-    /** Logs a warning if the certificate expires soon. Renewal needs a new file and a restart. */
+    /** Describes an expiry that is near or past, and changed files that are not in use. Does not block. */
+    public List<String> warnings() {
+        String problem = files == null ? "" : files.problem();
+        return Stream.of(contexts.get().validity().warning(Instant.now()), problem.isEmpty() ? "" : UNUSABLE + problem)
+                .filter(text -> !text.isEmpty())
+                .toList();
+    }
+
+    /** Logs the {@link #warnings}. */
     public void warnOfExpiry() {
-        Instant expiry = expiry();
-        if (Instant.now().plus(EXPIRES_SOON).isAfter(expiry)) {
-            LOG.warn(
-                    "this node's certificate expires soon; replace it and restart the node: certificate={}, expires={}",
-                    Credentials.name(own.own()),
-                    expiry);
+        warnedNanos = System.nanoTime();
+        warnings().forEach(text -> LOG.warn("{}", text));
+    }
+
+    /** Starts a background check for changed files, at most once a second. One thread calls this; it does not block. */
+    public void poll() {
+        Long dueNanos = pollNanos;
+        if (dueNanos != null && System.nanoTime() - dueNanos >= 0) {
+            pollNanos = null;
+            reloads.execute(() -> {
+                try {
+                    reload();
+                } finally {
+                    pollNanos = System.nanoTime() + POLL_NANOS;
+                }
+            });
         }
+    }
+
+    /** Checks the files once. A change takes effect on the second call that sees it. */
+    void reload() {
+        TlsFiles.Change change = files == null ? TlsFiles.Change.NONE : files.refresh(true);
+        if (change == TlsFiles.Change.RELOADED) {
+            X509Certificate own = contexts.get().own().own();
+            LOG.info("reloaded the TLS files: certificate={}, {}", Credentials.name(own), Credentials.span(own));
+        }
+        boolean isOut = connectionProblem() != null;
+        if (change != TlsFiles.Change.NONE
+                || (isOut && !isOutageLogged)
+                || System.nanoTime() - warnedNanos >= WARNING_NANOS) {
+            warnOfExpiry();
+        }
+        isOutageLogged = isOut;
     }
 
     /** Returns settings for an in-process group whose nodes all use, and accept, this node's certificate. */
     public NodeTls amongItself(NodeConfig config) {
         String identity = AlternativeNames.ofNode(config.group(), config.node());
-        return new NodeTls(node -> identity, own, trust, clientCertificates, permissions);
+        return new NodeTls(node -> identity, contexts.get(), null, permissions);
     }
 
     /** Returns client settings for a group from {@link #amongItself}, without host name verification. */
     public ClientTls clientOfItself() {
+        NodeContexts now = contexts.get();
         return new ClientTls(ClientTls.build(SslContextBuilder.forClient()
-                .keyManager(own.key(), own.chain())
-                .trustManager(trust.factory())
+                .keyManager(now.own().key(), now.own().chain())
+                .trustManager(now.trust().factory())
                 .endpointIdentificationAlgorithm(null)));
     }
 
     /** Creates the first handler of a connection to another node. Call {@link #requireNode} after the handshake. */
     public SslHandler connecting(ByteBufAllocator allocator) {
-        return limited(toNodes.newHandler(allocator), PEER_HANDSHAKE);
+        return limited(contexts.get().toNodes().newHandler(allocator), PEER_HANDSHAKE);
     }
 
     /**
@@ -230,19 +256,19 @@ public final class NodeTls {
                 "the Raft port",
                 ALL_OR_NONE,
                 refusal,
-                limited(fromNodes.newHandler(channel.alloc(), nodeHandshakes), PEER_HANDSHAKE));
+                limited(contexts.get().fromNodes().newHandler(channel.alloc(), nodeHandshakes), PEER_HANDSHAKE));
     }
 
     /** Like {@link #accepting}, for the client port. */
     public void acceptingClient(Channel channel, Duration handshake, Function<ChannelHandlerContext, ByteBuf> refusal) {
-        SslHandler handler = fromClients.newHandler(channel.alloc(), clientHandshakes);
+        SslHandler handler = contexts.get().fromClients().newHandler(channel.alloc(), clientHandshakes);
         add(channel, "the client port", CLIENTS_TOO, refusal, limited(handler, handshake));
     }
 
     /** Like {@link #accepting}, for the HTTP port, which follows the rules of the client port. */
     public void acceptingBrowser(
             Channel channel, Duration handshake, Function<ChannelHandlerContext, ByteBuf> refusal) {
-        SslHandler handler = fromClients.newHandler(channel.alloc(), clientHandshakes);
+        SslHandler handler = contexts.get().fromClients().newHandler(channel.alloc(), clientHandshakes);
         add(channel, "the HTTP port", "use https://", refusal, limited(handler, handshake));
     }
 

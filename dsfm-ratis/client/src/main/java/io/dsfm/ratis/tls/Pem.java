@@ -5,43 +5,63 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.dsfm.ratis.config.ConfigException;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Reads certificates and private keys from PEM files. */
+/** Reads certificates and private keys from PEM or DER files. A PEM file may hold both, in any order. */
 final class Pem {
 
     private static final String CERTIFICATES = "a PEM file with certificates ('BEGIN CERTIFICATE')";
-    private static final String KEY =
-            "a PEM file with an unencrypted PKCS#8 key ('BEGIN PRIVATE KEY') of type RSA, EC or EdDSA;"
-                    + " 'openssl pkcs8 -topk8 -nodes' converts other formats";
+    private static final String KEY = "a PEM file with an unencrypted RSA, EC or EdDSA key in PKCS#8, PKCS#1 or SEC1";
 
-    private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 ]*PRIVATE KEY)-----");
-    private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
+    private static final String BEGIN = "-----BEGIN";
+    private static final Pattern LABEL = Pattern.compile(" ([A-Za-z0-9 #]+)-----");
+    private static final Set<String> CERTIFICATE_LABELS =
+            Set.of("CERTIFICATE", "X509 CERTIFICATE", "TRUSTED CERTIFICATE", "PKCS7");
+    private static final Set<String> KEY_LABELS = Set.of("PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY");
+
+    /** A block, whose body is null if its end line is missing. */
+    private record Block(String label, @Nullable String body) {}
 
     private Pem() {}
 
     /** Returns all certificates in file order; at least one. */
     static List<X509Certificate> certificates(NamedFile file) throws ConfigException {
         byte[] bytes = file.read(CERTIFICATES);
+        List<Block> blocks = blocks(bytes);
         List<X509Certificate> certificates = new ArrayList<>();
         try {
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(bytes))) {
-                certificates.add((X509Certificate) certificate);
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            if (blocks.isEmpty()) {
+                factory.generateCertificates(new ByteArrayInputStream(bytes))
+                        .forEach(found -> certificates.add((X509Certificate) found));
             }
-        } catch (CertificateException e) {
-            throw file.wrong("which holds something else (" + e.getMessage() + ")", CERTIFICATES);
+            for (Block block : blocks) {
+                String body = body(block, file, CERTIFICATES);
+                if (CERTIFICATE_LABELS.contains(block.label())) {
+                    ByteArrayInputStream in = new ByteArrayInputStream(decode(body));
+                    // OpenSSL's trust settings follow the certificate.
+                    Collection<? extends Certificate> found = block.label().startsWith("TRUSTED")
+                            ? List.of(factory.generateCertificate(in))
+                            : factory.generateCertificates(in);
+                    found.forEach(certificate -> certificates.add((X509Certificate) certificate));
+                }
+            }
+        } catch (CertificateException | IllegalArgumentException e) {
+            throw file.wrong("which holds something else (" + e.getMessage() + ")", CERTIFICATES + conversion(file));
         }
         if (certificates.isEmpty()) {
             throw file.wrong("which holds no certificate", CERTIFICATES);
@@ -51,36 +71,70 @@ final class Pem {
 
     /** Returns the first private key in the file. */
     static PrivateKey key(NamedFile file) throws ConfigException {
-        String text = new String(file.read(KEY), ISO_8859_1);
-        Matcher begin = BEGIN.matcher(text);
-        if (!begin.find()) {
-            throw file.wrong("which holds no private key in PEM", KEY);
+        byte[] bytes = file.read(KEY);
+        List<Block> blocks = blocks(bytes);
+        Block block = blocks.stream()
+                .filter(found -> found.label().endsWith("PRIVATE KEY"))
+                .findFirst()
+                .orElse(null);
+        if (block == null) {
+            try {
+                return PrivateKeys.decode(bytes, new byte[0]);
+            } catch (GeneralSecurityException e) {
+                throw file.wrong("which holds no private key", KEY + conversion(file));
+            }
         }
-        String kind = begin.group(1);
-        if (kind.startsWith("ENCRYPTED")) {
-            throw file.wrong("whose key has a password", KEY);
+        String body = body(block, file, KEY);
+        if (block.label().startsWith("ENCRYPTED") || body.contains("Proc-Type: 4,ENCRYPTED")) {
+            throw file.wrong(
+                    "whose key has a password",
+                    KEY + "; to decrypt it, run: openssl pkey -in " + file.shellWord() + " -out decrypted.key");
         }
-        int end = text.indexOf("-----END", begin.end());
-        if (!kind.equals("PRIVATE KEY") || end < 0) {
-            throw file.wrong(end < 0 ? "which is truncated" : "whose key is in another format (" + kind + ")", KEY);
+        if (!KEY_LABELS.contains(block.label())) {
+            throw file.wrong("whose key is in another format (" + block.label() + ")", KEY);
         }
         try {
-            byte[] encoded = Base64.getMimeDecoder().decode(text.substring(begin.end(), end));
-            return decode(encoded);
+            String curve = blocks.stream()
+                    .filter(found -> found.label().equals("EC PARAMETERS"))
+                    .map(Block::body)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse("");
+            return PrivateKeys.decode(decode(body), decode(curve));
         } catch (IllegalArgumentException | GeneralSecurityException e) {
             throw file.wrong("whose key cannot be read (" + e.getMessage() + ")", KEY);
         }
     }
 
-    private static PrivateKey decode(byte[] encoded) throws GeneralSecurityException {
-        GeneralSecurityException last = new GeneralSecurityException("no algorithm");
-        for (String algorithm : ALGORITHMS) {
-            try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-            } catch (GeneralSecurityException e) {
-                last = e;
-            }
+    private static String conversion(NamedFile file) {
+        return file.path().toString().toLowerCase(Locale.ROOT).matches(".*\\.(p12|pfx)")
+                ? "; to convert PKCS#12, run: openssl pkcs12 -in " + file.shellWord() + " -nodes -out converted.pem"
+                : "";
+    }
+
+    private static String body(Block block, NamedFile file, String accepted) throws ConfigException {
+        String body = block.body();
+        if (body == null) {
+            throw file.wrong("which is truncated", accepted);
         }
-        throw last;
+        return body;
+    }
+
+    private static byte[] decode(String body) {
+        return Base64.getMimeDecoder().decode(body);
+    }
+
+    private static List<Block> blocks(byte[] bytes) {
+        // Dropping zero bytes turns ASCII text in UTF-16, as PowerShell writes it, into ASCII.
+        String[] parts = new String(bytes, ISO_8859_1).replace("\0", "").split(BEGIN, -1);
+        List<Block> blocks = new ArrayList<>();
+        for (int i = 1; i < parts.length; i++) {
+            Matcher label = LABEL.matcher(parts[i]);
+            boolean hasLabel = label.lookingAt();
+            int end = hasLabel ? parts[i].indexOf("-----END", label.end()) : -1;
+            blocks.add(
+                    new Block(hasLabel ? label.group(1) : "", end < 0 ? null : parts[i].substring(label.end(), end)));
+        }
+        return blocks;
     }
 }

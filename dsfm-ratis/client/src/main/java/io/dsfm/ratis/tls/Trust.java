@@ -7,16 +7,18 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
 
 /** The CAs that this side trusts. */
 final class Trust {
 
     private final TrustManagerFactory factory;
 
-    private Trust(TrustManagerFactory factory) {
+    private final List<X509Certificate> certificates;
+
+    private Trust(TrustManagerFactory factory, List<X509Certificate> certificates) {
+        this.certificates = List.copyOf(certificates);
         this.factory = factory;
     }
 
@@ -30,7 +32,7 @@ final class Trust {
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(store);
-            return new Trust(factory);
+            return new Trust(factory, certificates);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("this JVM cannot create a trust store: file=" + file.path(), e);
         }
@@ -40,14 +42,18 @@ final class Trust {
         return factory;
     }
 
+    List<X509Certificate> certificates() {
+        return certificates;
+    }
+
+    X509ExtendedTrustManager manager() {
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
     /** Checks that peers with the same CAs would accept this chain from both a server and a client. */
     void check(List<X509Certificate> chain) throws CertificateException {
         X509Certificate[] certificates = chain.toArray(X509Certificate[]::new);
-        for (TrustManager manager : factory.getTrustManagers()) {
-            if (manager instanceof X509TrustManager x509) {
-                x509.checkServerTrusted(certificates, "UNKNOWN"); // TLS 1.3 ignores the key exchange type
-                x509.checkClientTrusted(certificates, "UNKNOWN");
-            }
-        }
+        manager().checkServerTrusted(certificates, "UNKNOWN"); // TLS 1.3 ignores the key exchange type
+        manager().checkClientTrusted(certificates, "UNKNOWN");
     }
 }

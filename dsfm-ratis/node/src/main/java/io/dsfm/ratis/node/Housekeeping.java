@@ -24,16 +24,15 @@ final class Housekeeping implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
 
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final Execution execution;
     private final SnapshotStore store;
     private final Snapshots snapshots;
     private final Leadership leadership;
-    private final Runnable daily;
+    private final Runnable certificates;
     private final LongSupplier nanoClock;
-    private long dailyNanos;
+
     private long transferredNanos;
     private int transfers;
     private volatile boolean isSnapshotRequested;
@@ -43,24 +42,21 @@ final class Housekeeping implements Runnable {
             SnapshotStore store,
             Snapshots snapshots,
             Leadership leadership,
-            Runnable daily,
+            Runnable certificates,
             LongSupplier nanoClock) {
         this.execution = execution;
         this.store = store;
         this.snapshots = snapshots;
         this.leadership = leadership;
-        this.daily = daily;
+        this.certificates = certificates;
         this.nanoClock = nanoClock;
-        this.dailyNanos = nanoClock.getAsLong();
+
         this.transferredNanos = nanoClock.getAsLong() - RETRY_NANOS;
     }
 
     @Override
     public void run() {
-        if (nanoClock.getAsLong() - dailyNanos >= DAY_NANOS) {
-            dailyNanos += DAY_NANOS;
-            daily.run();
-        }
+        certificates.run();
         for (Instance instance : execution.instances()) {
             if (instance.state() == InstanceState.STOPPED) {
                 rebuild(instance);

@@ -192,8 +192,8 @@ final class NodeParts {
 
         // Periodic tasks
         NodeTls tls = surroundings.tls();
-        Runnable daily = tls == null ? () -> {} : tls::warnOfExpiry;
-        housekeeping = new Housekeeping(execution, store, snapshots, leadership, daily, System::nanoTime);
+        Runnable certificates = tls == null ? () -> {} : tls::poll;
+        housekeeping = new Housekeeping(execution, store, snapshots, leadership, certificates, System::nanoTime);
         readiness = new Readiness(lifecycle, this, directory);
     }
 

@@ -22,6 +22,7 @@ import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.tls.NodeTls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +33,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the node's status for {@code dsfm status} and monitoring.
@@ -46,6 +48,7 @@ final class StatusReader {
     private final NodeConfig config;
     private final VersionChange versions;
     private final Members members;
+    private final @Nullable NodeTls tls;
     private final RatisLog log;
     private final Execution execution;
     private final SnapshotStore store;
@@ -69,6 +72,7 @@ final class StatusReader {
         this.config = parts.config;
         this.versions = parts.versions;
         this.members = parts.members;
+        this.tls = parts.surroundings.tls();
         this.log = parts.log;
         this.execution = parts.execution;
         this.store = parts.store;
@@ -137,6 +141,7 @@ final class StatusReader {
                 .setSnapshotTrouble(snapshotProblems.describe())
                 .setGroupIdentity(join.groupIdText())
                 .addAllWarnings(join.warnings())
+                .addAllWarnings(tls == null ? List.of() : tls.warnings())
                 .addAllWarnings(rivals.warnings())
                 .setRestoring(execution.isRestoring())
                 .setVotersChanging(changes.areVotersChanging())

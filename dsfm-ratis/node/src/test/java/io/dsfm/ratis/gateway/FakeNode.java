@@ -74,6 +74,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
     private volatile Fates fates = request -> Fate.TAKEN;
     private volatile String advertised = "";
     private volatile boolean claims;
+    private volatile Map<String, HostPort> tunnels = Map.of();
     private volatile String transferFailure = "";
     public final AtomicInteger subscriptions = new AtomicInteger();
     public final AtomicLong creditBytes = new AtomicLong();
@@ -124,6 +125,18 @@ public final class FakeNode implements NodeService, AutoCloseable {
     public FakeNode onSubscribe(BiConsumer<Subscribe, StreamSink> does) {
         streams = does;
         return this;
+    }
+
+    /** Opens tunnels to these addresses, each to the address that it maps to. */
+    public FakeNode tunnels(Map<String, HostPort> targets) {
+        tunnels = targets;
+        return this;
+    }
+
+    @Override
+    public HostPort tunnelTarget(String address) {
+        HostPort target = tunnels.get(address);
+        return target == null ? NodeService.super.tunnelTarget(address) : target;
     }
 
     public String name() {

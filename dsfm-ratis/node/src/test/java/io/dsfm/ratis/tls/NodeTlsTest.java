@@ -77,14 +77,17 @@ final class NodeTlsTest {
                 .contains("has a password");
         assertThat(refused(withKey("-----BEGIN RSA PRIVATE KEY-----\nAAAA\n-----END"))
                         .found())
-                .contains("another format (RSA PRIVATE KEY)");
+                .contains("cannot be read");
+        assertThat(refused(withKey("-----BEGIN OPENSSH PRIVATE KEY-----\nAAAA\n-----END"))
+                        .found())
+                .contains("another format (OPENSSH PRIVATE KEY)");
         assertThat(refused(withKey("-----BEGIN PRIVATE KEY-----\nAAAA\n-----END"))
                         .found())
                 .contains("cannot be read");
         assertThat(refused(withKey("-----BEGIN PRIVATE KEY-----\nAAAA")).found())
                 .contains("truncated");
         assertThat(refused(withKey("")).found()).contains("no private key");
-        assertThat(refused(withKey("")).accepted()).contains("openssl pkcs8 -topk8 -nodes");
+        assertThat(refused(withKey("")).accepted()).contains("PKCS#8, PKCS#1 or SEC1");
     }
 
     @Test
