@@ -16,7 +16,7 @@ import org.slf4j.event.Level;
 
 /**
  * Periodic maintenance: rebuilds a quarantined instance once there is a snapshot from after its failure, and
- * transfers leadership if no instance is trusted. Also checks certificate expiry once a day.
+ * transfers leadership if no instance is trusted. Also triggers the check for renewed certificates.
  *
  * <p>Threading: one thread; nothing blocks.
  */
