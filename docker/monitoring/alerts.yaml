@@ -84,4 +84,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The certificate of node {{ $labels.node }} of group {{ $labels.group }} expires within two weeks
-          description: Replace the certificate file and restart the node.
+          description: Run `dsfm status` to see which certificate or CA it is, and replace the file. No restart is needed.

@@ -103,7 +103,7 @@ final class Routes {
         boolean isPatient = target.reached != null
                 && (target.failingNanos == null || nowNanos - target.failingNanos < PATIENCE_NANOS);
         List<Route> routes = all(address, mayTunnel && !isPatient);
-        // A member that restarts comes back on all its addresses at once, and chance must not pick the longer route.
+        // A member that restarts comes back on all its addresses together, and chance must not pick the longer route.
         Route reached = target.reached;
         return routes.stream()
                 .filter(route -> reached == null || route.isTunnel() || route.isOwnAddress() == reached.isOwnAddress())

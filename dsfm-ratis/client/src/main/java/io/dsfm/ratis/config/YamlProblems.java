@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -27,7 +26,7 @@ final class YamlProblems {
 
     private final String yaml;
     /** The sources of the nodes that are not from the file. */
-    private final Map<Node, String> sources = new IdentityHashMap<>();
+    private final IdentityHashMap<Node, String> sources = new IdentityHashMap<>();
 
     YamlProblems(String file, String yaml) {
         this.file = file;

@@ -24,7 +24,7 @@ record Validity(
         List<X509Certificate> enforced, List<X509Certificate> issuers, List<X509Certificate> clientAuthorities) {
 
     private static final Duration SOON = Duration.ofDays(30);
-    private static final Comparator<X509Certificate> BY_EXPIRY = Comparator.comparing(X509Certificate::getNotAfter);
+    private static final Comparator<X509Certificate> BY_EXPIRY = Comparator.comparing(Validity::expiry);
 
     static Validity of(List<X509Certificate> chain, List<X509Certificate> trusted, boolean hasClientCertificates) {
         List<X509Certificate> enforced = new ArrayList<>(List.of(chain.get(0)));

@@ -204,7 +204,7 @@ public enum NodeMetric {
             "dsfm_certificate_expiry_timestamp_seconds",
             Kind.GAUGE,
             1e-3,
-            "Unix time when the node's certificate expires; absent without TLS."),
+            "Unix time of the first expiry among the node's certificate, its CAs and the CAs for clients; absent without TLS."),
     FSYNC("log.forced", "dsfm_log_forced", Kind.GAUGE, "1 if the log is fsynced; 0 is for benchmarks only."),
     MEMORY_USED(
             "jvm.memoryUsed",

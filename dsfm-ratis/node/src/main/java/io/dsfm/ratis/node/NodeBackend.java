@@ -354,8 +354,8 @@ final class NodeBackend implements NodeService {
             return peers.changes()
                     .add(new Member(
                             request.getNode(),
-                            HostPort.parse(request.getRaftAddress()),
-                            HostPort.parse(request.getClientAddress()),
+                            advertised(request.getRaftAddress()),
+                            advertised(request.getClientAddress()),
                             addressOf(request.getHttpAddress()),
                             request.getObserver() ? Role.OBSERVER : Role.VOTER));
         } catch (IllegalArgumentException e) {
@@ -383,7 +383,16 @@ final class NodeBackend implements NodeService {
     }
 
     private static @Nullable HostPort addressOf(String text) {
-        return text.isEmpty() ? null : HostPort.parse(text);
+        return text.isEmpty() ? null : advertised(text);
+    }
+
+    private static HostPort advertised(String text) {
+        HostPort address = HostPort.parse(text);
+        if (address.isWildcard()) {
+            throw new IllegalArgumentException(
+                    "invalid address: '" + text + "', accepted: an address that others can connect to, not a wildcard");
+        }
+        return address;
     }
 
     private static CompletableFuture<Void> invalid(String detail) {
