@@ -15,7 +15,7 @@ RUN --mount=type=cache,target=/root/.m2 \
 FROM ${RUNTIME_IMAGE}
 # A fixed UID and GID, so that volumes and security policies can refer to them.
 RUN groupadd --gid 10001 dsfm \
-    && useradd --uid 10001 --gid dsfm --no-create-home --home-dir /var/lib/dsfm --shell /usr/sbin/nologin dsfm \
+    && useradd --uid 10001 --gid dsfm --create-home --home-dir /home/dsfm --shell /usr/sbin/nologin dsfm \
     && install -d -o dsfm -g dsfm /var/lib/dsfm \
     && ln -s /opt/dsfm/bin/dsfm /usr/local/bin/dsfm
 COPY --from=build /dsfm /opt/dsfm
@@ -23,7 +23,9 @@ COPY docker/health /usr/local/bin/dsfm-health
 # Creates the CDS archive or AOT cache, which speeds up startup. Nodes also run without it.
 RUN DSFM_CACHE=/opt/dsfm/cache dsfm prepare || true
 USER 10001:10001
-WORKDIR /var/lib/dsfm
+# Caches and crash logs go here, because a new node refuses a data directory that holds other files.
+ENV HOME=/home/dsfm
+WORKDIR /home/dsfm
 VOLUME /var/lib/dsfm
 # Raft, clients, HTTP (live page, health checks and metrics)
 EXPOSE 7000 8000 9000

@@ -1,40 +1,63 @@
 # A three-node group on one machine. Run from the repository root:
 #   docker compose -f docker/compose.yaml up --build --detach --wait
-#   docker compose -f docker/compose.yaml exec n1 dsfm status
+#   ./dsfm status --nodes 127.0.0.1:8101
+# To restart a node without an outage:
+#   docker compose -f docker/compose.yaml exec n1 dsfm safe-to-stop --config /etc/dsfm/node.yaml &&
+#       docker compose -f docker/compose.yaml restart n1
 # The live page is at http://127.0.0.1:9101. To add Prometheus (port 9090) and Grafana (port 3000):
 #   docker compose -f docker/compose.yaml --profile monitoring up --build --detach --wait
+x-image: &image
+  # NODE_IMAGE selects your own image. Leave out --build then.
+  image: ${NODE_IMAGE:-dsfm}
+  pull_policy: never
+
+x-environment: &environment
+  # Lets CLI commands in the container reach the whole group
+  DSFM_NODES: n1:8000,n2:8000,n3:8000
+  DSFM_JAVA_OPTS: ${DSFM_JAVA_OPTS:--Xmx512m}
+
 x-node: &node
-  image: dsfm
-  build:
-    context: ..
-    dockerfile: docker/Dockerfile
-    args:
-      BUILD_IMAGE: ${BUILD_IMAGE:-maven:3.9-eclipse-temurin-17}
-      RUNTIME_IMAGE: ${RUNTIME_IMAGE:-eclipse-temurin:17-jre}
-  environment:
-    # Lets CLI commands in the container reach the whole group
-    DSFM_NODES: n1:8000,n2:8000,n3:8000
-    DSFM_JAVA_OPTS: ${DSFM_JAVA_OPTS:--Xmx512m}
+  <<: *image
   restart: unless-stopped
-  # Longer than the node's timeouts.shutdown (10 s)
+  # Longer than the node's timeouts.shutdown (10 s) plus 5 s
   stop_grace_period: 20s
 
 services:
   n1:
     <<: *node
+    # Only one service builds the image, because concurrent builds of one tag can fail.
+    build:
+      context: ..
+      dockerfile: docker/Dockerfile
+      args:
+        BUILD_IMAGE: ${BUILD_IMAGE:-maven:3.9-eclipse-temurin-17}
+        RUNTIME_IMAGE: ${RUNTIME_IMAGE:-eclipse-temurin:17-jre}
     hostname: n1
-    ports: ['127.0.0.1:9101:9000']
-    volumes: [./n1.yaml:/etc/dsfm/node.yaml:ro, n1-data:/var/lib/dsfm]
+    environment: {<<: *environment, DSFM_NODE: n1}
+    ports: ['127.0.0.1:8101:8000', '127.0.0.1:9101:9000']
+    volumes: [./node.yaml:/etc/dsfm/node.yaml:ro, n1-data:/var/lib/dsfm]
   n2:
     <<: *node
     hostname: n2
-    ports: ['127.0.0.1:9102:9000']
-    volumes: [./n2.yaml:/etc/dsfm/node.yaml:ro, n2-data:/var/lib/dsfm]
+    environment: {<<: *environment, DSFM_NODE: n2}
+    ports: ['127.0.0.1:8102:8000', '127.0.0.1:9102:9000']
+    volumes: [./node.yaml:/etc/dsfm/node.yaml:ro, n2-data:/var/lib/dsfm]
   n3:
     <<: *node
     hostname: n3
-    ports: ['127.0.0.1:9103:9000']
-    volumes: [./n3.yaml:/etc/dsfm/node.yaml:ro, n3-data:/var/lib/dsfm]
+    environment: {<<: *environment, DSFM_NODE: n3}
+    ports: ['127.0.0.1:8103:8000', '127.0.0.1:9103:9000']
+    volumes: [./node.yaml:/etc/dsfm/node.yaml:ro, n3-data:/var/lib/dsfm]
+
+  # Founds the group if all three nodes are empty. It then sleeps, because `up --wait` fails when a service exits.
+  bootstrap:
+    <<: *image
+    depends_on: [n1, n2, n3]
+    init: true
+    entrypoint: [bash, -c, dsfm bootstrap --config /etc/dsfm/node.yaml --deadline 5m && exec sleep infinity]
+    environment: {<<: *environment, DSFM_NODE: n1}
+    healthcheck: {disable: true}
+    volumes: [./node.yaml:/etc/dsfm/node.yaml:ro]
 
   prometheus:
     profiles: [monitoring]

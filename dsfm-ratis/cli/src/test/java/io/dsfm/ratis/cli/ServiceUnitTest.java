@@ -44,6 +44,26 @@ final class ServiceUnitTest {
     }
 
     @Test
+    void aKilledInstanceProcessDoesNotStopTheNode() throws IOException {
+        assertThat(Files.readAllLines(UNIT)).contains("OOMPolicy=continue");
+    }
+
+    @Test
+    void aStopWaitsUntilItIsSafeButACrashDoesNot() throws Exception {
+        Matcher script = Pattern.compile("(?m)^ExecStop=-/bin/sh -c '(.*)'$").matcher(Files.readString(UNIT));
+        assertThat(script.find()).isTrue();
+        String command = script.group(1).replace("$$", "$").replace("%i", "n1").replace("/opt/dsfm/bin/dsfm", "echo");
+
+        assertThat(shell("MAINPID=7; " + command)).startsWith("safe-to-stop ").contains("--config /etc/dsfm/n1.yaml");
+        assertThat(shell("unset MAINPID; " + command)).isEmpty();
+    }
+
+    private static String shell(String script) throws IOException {
+        return new String(
+                new ProcessBuilder("sh", "-c", script).start().getInputStream().readAllBytes(), UTF_8);
+    }
+
+    @Test
     void theNodeHasTimeToHandOver() throws IOException {
         Matcher timeout = Pattern.compile("(?m)^TimeoutStopSec=(\\d+)$").matcher(Files.readString(UNIT));
 

@@ -89,12 +89,35 @@ final class ContainersIT {
         assertThat(health(port)).isEqualTo(new Run(4, "status --self --deadline 3s --config /etc/dsfm/node.yaml\n"));
     }
 
+    @Test
+    void aNodeWithoutAQuorumIsAliveEvenIfOnlyTheClientPortCanBeAsked() throws Exception {
+        Path dsfm = Files.writeString(directory.resolve("dsfm"), "#!/bin/sh\nexit 1\n");
+        assertThat(dsfm.toFile().setExecutable(true)).isTrue();
+
+        assertThat(health(0, "/livez").exitCode()).isZero();
+        assertThat(health(0, "/readyz").exitCode()).isEqualTo(1);
+        Files.writeString(dsfm, "#!/bin/sh\nexit 4\n");
+        assertThat(health(0, "/livez").exitCode()).isEqualTo(4);
+    }
+
+    @Test
+    void nothingButDataIsWrittenToTheVolume() throws Exception {
+        assertThat(Files.readAllLines(DOCKER.resolve("Dockerfile")))
+                .contains("VOLUME /var/lib/dsfm", "ENV HOME=/home/dsfm", "WORKDIR /home/dsfm");
+    }
+
     private Run health(int port) throws Exception {
+        return health(port, "");
+    }
+
+    private Run health(int port, String endpoint) throws Exception {
         return Programs.run(
                 directory,
                 Map.of(
                         "HOSTNAME",
                         "127.0.0.1",
+                        "DSFM_HEALTH",
+                        endpoint,
                         "DSFM_HTTP_PORT",
                         String.valueOf(port),
                         "PATH",
