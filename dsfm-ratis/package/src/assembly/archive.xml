@@ -38,7 +38,20 @@
                 <include>docker/monitoring/**</include>
                 <include>docker/dsfm@.service</include>
                 <include>docker/kubernetes.yaml</include>
+                <include>docker/application.Dockerfile</include>
+                <include>docker/chart/**</include>
             </includes>
+            <excludes>
+                <exclude>docker/chart/rollout</exclude>
+            </excludes>
+        </fileSet>
+        <fileSet>
+            <directory>${project.basedir}/../..</directory>
+            <outputDirectory>/</outputDirectory>
+            <includes>
+                <include>docker/chart/rollout</include>
+            </includes>
+            <fileMode>0755</fileMode>
         </fileSet>
         <fileSet>
             <directory>${lib.directory}</directory>

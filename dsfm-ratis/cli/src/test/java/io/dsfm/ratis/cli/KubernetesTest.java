@@ -62,7 +62,7 @@ final class KubernetesTest {
     }
 
     /** Refuses what is missing, unknown or of another type. */
-    private static void validate(JsonObject manifest) throws Exception {
+    static void validate(JsonObject manifest) throws Exception {
         Class<?> model = Class.forName(MODELS + manifest.get("kind").getAsString());
         try {
             model.getMethod("validateJsonElement", JsonElement.class).invoke(null, manifest);
@@ -74,7 +74,8 @@ final class KubernetesTest {
 
     @Test
     void eachManifestIsOneOfKubernetes() throws Exception {
-        assertThat(byKind.keySet()).isEqualTo(Set.of("Service", "PodDisruptionBudget", "ConfigMap", "StatefulSet"));
+        assertThat(byKind.keySet())
+                .isEqualTo(Set.of("Service", "PodDisruptionBudget", "ConfigMap", "StatefulSet", "Job"));
         for (JsonObject manifest : byKind.values()) {
             validate(manifest);
         }
@@ -118,15 +119,15 @@ final class KubernetesTest {
         String service = set.get("serviceName").getAsString();
         JsonObject files = at(byKind.get("ConfigMap"), "data");
         Map<String, Integer> ports = ports(at(byKind.get("Service"), "spec").get("ports"), "port");
-        assertThat(files.size()).isEqualTo(set.get("replicas").getAsInt());
+        int replicas = set.get("replicas").getAsInt();
 
-        for (int i = 0; i < files.size(); i++) {
+        for (int i = 0; i < replicas; i++) {
             String pod = "dsfm-" + i;
-            NodeConfig config =
-                    NodeConfigReader.parse(files.get(pod + ".yaml").getAsString(), Path.of("/etc/dsfm", pod + ".yaml"));
+            NodeConfig config = NodeConfigReader.parse(
+                    "node: " + pod + "\n" + files.get("node.yaml").getAsString(), Path.of("/etc/dsfm/node.yaml"));
 
             assertThat(config.node()).isEqualTo(pod);
-            assertThat(config.members()).hasSize(files.size());
+            assertThat(config.members()).hasSize(replicas);
             String host = pod + "." + service;
             assertThat(config.self())
                     .isEqualTo(new NodeConfig.Member(
@@ -135,6 +136,23 @@ final class KubernetesTest {
                             new HostPort(host, ports.get("clients")),
                             new HostPort(host, ports.get("http"))));
         }
+    }
+
+    /** Kubernetes refuses to change these fields, and the nodes' data is in these volumes. */
+    @Test
+    void aGroupFromTheEarlierManifestKeepsItsNamesAndVolumes() {
+        JsonObject set = byKind.get("StatefulSet");
+        JsonObject immutable = at(set, "spec").deepCopy();
+        immutable.keySet().removeAll(Set.of("replicas", "template", "updateStrategy"));
+
+        assertThat(at(set, "metadata").get("name").getAsString()).isEqualTo("dsfm");
+        assertThat(immutable).isEqualTo(GSON.fromJson("""
+                {serviceName: dsfm, podManagementPolicy: Parallel, selector: {matchLabels: {app: dsfm}},
+                 volumeClaimTemplates: [{metadata: {name: data},
+                    spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: '10Gi'}}}}]}
+                """, JsonObject.class));
+        assertThat(at(byKind.get("ConfigMap"), "data").get("node.yaml").getAsString())
+                .contains("group: sample\n", "data-directory: /var/lib/dsfm/data\n");
     }
 
     @Test

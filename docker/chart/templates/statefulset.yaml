@@ -1,0 +1,120 @@
+{{- $name := .Release.Name }}
+{{- $scheme := ternary ", scheme: HTTPS" "" (not (empty .Values.tls.secret)) }}
+{{- /* The kubelet has no client certificate. */}}
+{{- $isMutual := eq .Values.tls.clientCertificates "required" }}
+{{- $alive := ternary "tcpSocket: {port: http}" (printf "httpGet: {path: /livez, port: http%s}" $scheme) $isMutual }}
+{{- $nodes := list }}
+{{- range include "dsfm.pods" . | splitList " " }}
+{{- $nodes = append $nodes (printf "%s.%s%s:8000" . $name $.Values.hostSuffix) }}
+{{- end -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+spec:
+  serviceName: {{ $name }}
+  replicas: {{ int .Values.replicas }}
+  # Start all pods together, because readiness needs a quorum.
+  podManagementPolicy: Parallel
+  # A RollingUpdate would delete the highest pod even while a lower one is down. The rollout script replaces the pods
+  # instead. The null removes the default that an existing StatefulSet has.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  selector:
+    matchLabels: {app: {{ $name }}}
+  template:
+    metadata:
+      labels: {app: {{ $name }}}
+      annotations:
+        # Makes the pods outdated when the configuration changes.
+        checksum/config: {{ include "dsfm.config" (list . .Values.join) | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      {{- include "dsfm.pod" . | nindent 6 }}
+      automountServiceAccountToken: false
+      # Covers the preStop hook and the node's shutdown.
+      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds .Values.shutdownSeconds }}
+      {{- if .Values.onePerMachine }}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: {{ $name }}}
+      {{- end }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      containers:
+        - name: dsfm
+          {{- include "dsfm.image" . | nindent 10 }}
+          workingDir: /var/lib/dsfm
+          command: [bash, -c]
+          args:
+            - |
+              # Only a pod that is joining the group has a file of its own.
+              own=/etc/dsfm/$DSFM_NODE.join.yaml
+              if [ -e "$own" ]; then exec dsfm node --join --config "$own" "$@"; fi
+              exec dsfm node --config /etc/dsfm/node.yaml "$@"
+            - dsfm
+            {{- range .Values.nodeOptions }}
+            - {{ quote . }}
+            {{- end }}
+          env:
+            - name: DSFM_NODE
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - {name: DSFM_JAVA_OPTS, value: {{ .Values.javaOptions | quote }}}
+            # Lets CLI commands in the container reach the whole group
+            - {name: DSFM_NODES, value: {{ join "," $nodes | quote }}}
+            # The root file system is read-only.
+            - {name: XDG_CACHE_HOME, value: /var/lib/dsfm/.cache}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: nodes, containerPort: 7000}
+            - {name: clients, containerPort: 8000}
+            - {name: http, containerPort: 9000}
+          startupProbe:
+            {{ $alive }}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: {{ div .Values.startupSeconds 2 }}
+          livenessProbe:
+            {{ $alive }}
+            periodSeconds: 10
+            timeoutSeconds: 5
+          readinessProbe:
+            {{- if $isMutual }}
+            exec:
+              command: [env, DSFM_JAVA_OPTS=, dsfm, status, --self, --deadline, 5s, --config, /etc/dsfm/node.yaml]
+            periodSeconds: 15
+            timeoutSeconds: 15
+            failureThreshold: 1
+            {{- else }}
+            httpGet: {path: /readyz, port: http{{ $scheme }}}
+            periodSeconds: 2
+            timeoutSeconds: 2
+            {{- end }}
+          lifecycle:
+            # For `kubectl delete pod`, which ignores the disruption budget. A hook can only delay the stop.
+            preStop:
+              exec:
+                command: [env, DSFM_JAVA_OPTS=, dsfm, safe-to-stop, --deadline, {{ int .Values.stopWaitSeconds }}s, --config, /etc/dsfm/node.yaml]
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          {{- include "dsfm.containerSecurity" . | nindent 10 }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/dsfm}
+            {{- include "dsfm.mounts" . | nindent 12 }}
+      volumes: {{- include "dsfm.volumes" . | nindent 8 }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ . | quote }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.storage.size }}}

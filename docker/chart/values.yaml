@@ -1,0 +1,76 @@
+# The release's name is the name of the StatefulSet and the Service. Its pods, NAME-0, NAME-1 and so on, are the nodes.
+
+# An image built from docker/Dockerfile, or from docker/application.Dockerfile with your own application.
+image: dsfm
+# Default: Kubernetes decides by the tag.
+imagePullPolicy: ''
+imagePullSecrets: []
+
+# The number of nodes. To change it later, follow "Scale up" or "Scale down" in docs/operating/deployment.md.
+replicas: 3
+# Pods that are being added to a running group, such as [dsfm-3].
+join: []
+# Whether `helm install` starts a Job that founds the group if all nodes are empty. The nodes themselves never do.
+bootstrap: true
+
+# Keys of the node configuration (docs/reference/configuration.md). The chart sets node, data-directory, bootstrap,
+# listen, members and tls.
+config:
+  group: sample
+  application: matching-engine
+  variants: [tree, ladder]
+
+# Appended to the host names, such as dsfm-0.dsfm. For clients in other namespaces, use .NAMESPACE
+hostSuffix: ''
+# For clients outside the cluster: the host:port at which you expose each node's client port, in the order of the pods.
+externalAddresses: []
+
+tls:
+  # Enables TLS. The name of a Secret with the keys ca.pem, and POD.pem and POD.key for each pod.
+  secret: ''
+  # Use the Secrets SECRET-0, SECRET-1 and so on instead, each with tls.crt, tls.key and ca.crt, as from cert-manager.
+  secretPerNode: false
+  # none or required
+  clientCertificates: none
+
+javaOptions: -Xmx512m
+# Additional arguments of `dsfm node`.
+nodeOptions: []
+# Additional environment variables, as in a container's `env`.
+env: []
+
+resources:
+  requests: {cpu: '1', memory: 1536Mi}
+  limits: {memory: 1536Mi}
+# Kubernetes does not let you change these after the installation.
+storage:
+  size: 10Gi
+  # Default: the cluster's default class.
+  className: ''
+
+# How long a node may take to start. Restoring a large state can take minutes.
+startupSeconds: 600
+# How long a deleted pod waits until the other nodes can do without it. It then stops regardless.
+stopWaitSeconds: 60
+# The time left for the node's shutdown after that. Keep it above timeouts.shutdown plus 5 seconds.
+shutdownSeconds: 30
+
+rollout:
+  # An image with bash and kubectl. If set, `helm upgrade` and `helm rollback` run the rollout script in a Job.
+  image: ''
+  # How long the script waits for each pod.
+  timeoutSeconds: 600
+
+# One node per machine, so that a machine failure does not lose quorum. Disable this only for a test cluster.
+onePerMachine: true
+nodeSelector: {}
+tolerations: []
+topologySpreadConstraints: []
+priorityClassName: ''
+podAnnotations: {}
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  seccompProfile: {type: RuntimeDefault}

@@ -1,0 +1,117 @@
+package io.dsfm.ratis.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfigReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+
+/** docker/chart, as Helm renders it. */
+final class ChartTest {
+
+    private static final String CHART = "../../docker/chart";
+
+    @BeforeEach
+    void requireHelm() {
+        assumeTrue(Programs.find("helm").isPresent(), "no helm on the PATH; .ci/run installs it");
+    }
+
+    private static String run(int exitCode, String... command) throws Exception {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+        return output;
+    }
+
+    /** Renders the chart as the release {@code orders}, and checks the result against the schema of Kubernetes. */
+    private static List<JsonObject> render(String option, String values) throws Exception {
+        String text = run(0, "helm", "template", "orders", CHART, option, "--set", values);
+        List<JsonObject> manifests = new ArrayList<>();
+        for (Object document : new Load(LoadSettings.builder().build()).loadAllFromString(text)) {
+            JsonObject manifest = new Gson().toJsonTree(document).getAsJsonObject();
+            KubernetesTest.validate(manifest);
+            manifests.add(manifest);
+        }
+        return manifests;
+    }
+
+    private static List<JsonObject> ofKind(String kind, List<JsonObject> manifests) {
+        return manifests.stream()
+                .filter(manifest -> manifest.get("kind").getAsString().equals(kind))
+                .toList();
+    }
+
+    private static NodeConfig config(List<JsonObject> manifests, String file, String node) throws Exception {
+        String text = ofKind("ConfigMap", manifests)
+                .get(0)
+                .getAsJsonObject("data")
+                .get(file)
+                .getAsString();
+        return NodeConfigReader.parse("node: " + node + "\n" + text, Path.of("/etc/dsfm", file));
+    }
+
+    @Test
+    void theRenderedCopyIsCurrent() throws Exception {
+        run(0, "helm", "lint", "--strict", CHART);
+        assertThat(Files.readString(Path.of("../../docker/kubernetes.yaml")))
+                .as("run docker/render >docker/kubernetes.yaml")
+                .isEqualTo(run(0, "../../docker/render"));
+    }
+
+    @Test
+    void allValuesTogetherGiveValidManifestsAndConfiguration() throws Exception {
+        List<JsonObject> manifests = render(
+                "--namespace=trading",
+                "replicas=2,hostSuffix=.trading,externalAddresses={a:1,b:2},config.snapshots.every-entries=5000000,"
+                        + "tls.secret=certificates,tls.secretPerNode=true,rollout.image=tools,storage.className=fast,"
+                        + "imagePullPolicy=Always,imagePullSecrets[0].name=login,env[0].name=A,env[0].value=b,"
+                        + "nodeSelector.disk=ssd,tolerations[0].key=dedicated,priorityClassName=high,podAnnotations.a=b");
+
+        NodeConfig config = config(manifests, "node.yaml", "orders-1");
+        assertThat(config.self().clientAddress()).hasToString("orders-1.orders.trading:8000");
+        assertThat(config.snapshots().everyEntries()).isEqualTo(5_000_000);
+        assertThat(config.tls()).asString().contains("/etc/dsfm-tls/orders-1.key", "/etc/dsfm-tls/orders-1-ca.pem");
+        assertThat(ofKind("StatefulSet", manifests).get(0).toString())
+                .contains("certificates-1", "orders-1.key", "orders-1-ca.pem", "\"scheme\":\"HTTPS\"");
+        assertThat(ofKind("Job", manifests)).hasSize(2);
+    }
+
+    @Test
+    void anUpgradeFoundsNoGroupAndOnlyAJoiningPodListsItself() throws Exception {
+        List<JsonObject> manifests = render("--is-upgrade", "replicas=5,join={orders-3,orders-4}");
+
+        assertThat(ofKind("Job", manifests)).isEmpty();
+        assertThat(config(manifests, "node.yaml", "orders-0").members()).hasSize(3);
+        assertThat(config(manifests, "orders-4.join.yaml", "orders-4").members())
+                .extracting(NodeConfig.Member::node)
+                .containsExactly("orders-0", "orders-1", "orders-2", "orders-4");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "replicas=10 | replicas",
+                "replica=3 | replica",
+                "config.members={a} | config.members is set by the chart",
+                "join={dsfm-3} | raise replicas",
+                "externalAddresses={a:1} | one for each of the 3 replicas",
+                "tls.clientCertificates=required | tls.secret is empty"
+            })
+    void wrongValuesAreNamed(String value, String message) throws Exception {
+        assertThat(run(1, "helm", "template", "dsfm", CHART, "--set", value)).contains(message);
+    }
+}
