@@ -13,15 +13,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Runs programs as people would. */
-final class Programs {
+public final class Programs {
 
     private static final int PATIENCE_MINUTES = 10;
     private static final int POLL_MILLIS = 50;
 
     /** How one ended, and all that it said. */
-    record Run(int exitCode, String output) {
+    public record Run(int exitCode, String output) {
 
-        boolean isGood() {
+        public boolean isGood() {
             return exitCode == 0;
         }
     }
@@ -29,7 +29,7 @@ final class Programs {
     private Programs() {}
 
     /** Unpacks what the build has packed; gives the program's home. */
-    static Path unpackInto(Path folder) throws Exception {
+    public static Path unpackInto(Path folder) throws Exception {
         Path archive;
         try (Stream<Path> built = Files.list(Path.of("target"))) {
             archive = built.filter(file -> file.getFileName().toString().matches("dsfm-.*\\.tar\\.gz"))
@@ -43,7 +43,7 @@ final class Programs {
     }
 
     /** Runs one to its end; a program that does not exist ends with 127, as in a shell. */
-    static Run run(Path folder, Map<String, String> environment, List<String> command) throws Exception {
+    public static Run run(Path folder, Map<String, String> environment, List<String> command) throws Exception {
         return runUntil(folder, environment, command, said -> false);
     }
 
