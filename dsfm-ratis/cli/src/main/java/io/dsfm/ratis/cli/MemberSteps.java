@@ -8,6 +8,7 @@ import io.dsfm.ratis.proto.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,8 @@ final class MemberSteps {
      * away, and {@link #replace} then removes it before the promotion.
      */
     private static final String TOO_FEW = "the others could not elect another";
+
+    private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final GroupOptions group;
 
@@ -49,7 +52,11 @@ final class MemberSteps {
             requireSame(existing.get(), addresses, isObserver);
             return existing;
         }
-        requireReachable(node, addresses.client());
+        // Tunnels lead only to members, so from outside the group's network the check has to follow the change.
+        boolean isInside = group.connector().isInsideNetwork();
+        if (isInside) {
+            requireReachable(node, addresses.client());
+        }
         MemberRequest request = request(MemberAction.ADD_MEMBER, node)
                 .setRaftAddress(addresses.raft().toString())
                 .setClientAddress(addresses.client().toString())
@@ -61,7 +68,24 @@ final class MemberSteps {
                         request,
                         leader -> find(leader.getMembersList(), node).isPresent())
                 .make();
+        if (!isInside) {
+            awaitReachable(node, addresses.client());
+        }
         return Optional.empty();
+    }
+
+    /** Checks a new member's client address, allowing for the time that other nodes need to learn of the member. */
+    private void awaitReachable(String node, HostPort client) throws Exception {
+        long endNanos = System.nanoTime() + SPREAD_NANOS;
+        for (String problem = reach(node, client); !problem.isEmpty(); problem = reach(node, client)) {
+            if (System.nanoTime() - endNanos > 0) {
+                throw new CommandException(
+                        ExitCode.FAILED,
+                        node + " was added without a vote, but does not answer at client-address " + client + ": "
+                                + problem + "; correct the address with 'dsfm member set'");
+            }
+            Thread.sleep(GroupLeader.PAUSE_MILLIS);
+        }
     }
 
     /** Fails if an existing member has other addresses or another type than requested. */
@@ -119,17 +143,25 @@ final class MemberSteps {
 
     /** Checks that the node answers at the client address, because clients will be redirected there. */
     private void requireReachable(String node, HostPort client) throws Exception {
+        String problem = reach(node, client);
+        if (!problem.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    node + " does not answer at client-address " + client + ", so nothing was changed: " + problem);
+        }
+    }
+
+    /** Returns why the node does not answer at this address; empty if it does. */
+    private String reach(String node, HostPort client) throws Exception {
         group.connector().addMember(node, client, null);
         NodeAnswer<Boolean> answer = NodeRequests.ask(
                 new NodeAddress(node, client), group, connected -> CompletableFuture.completedFuture(true));
-        String found = answer.value() == null
-                ? answer.reason()
-                : "the address belongs to " + answer.address().node();
-        if (answer.value() == null || !answer.address().node().equals(node)) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    node + " does not answer at client-address " + client + ", so nothing was changed: " + found);
+        if (answer.value() == null) {
+            return answer.reason();
         }
+        return answer.address().node().equals(node)
+                ? ""
+                : "the address belongs to " + answer.address().node();
     }
 
     /**
@@ -258,7 +290,11 @@ final class MemberSteps {
 
     /** Removes the old node before adding the new one, since two members cannot share an address. */
     private void vacate(String old, String node, MemberAddresses addresses, boolean isObserver) throws Exception {
-        requireReachable(node, addresses.client());
+        boolean isMemberAddress =
+                members().stream().anyMatch(member -> isAt(addresses.client(), member.getClientAddress()));
+        if (isMemberAddress || group.connector().isInsideNetwork()) {
+            requireReachable(node, addresses.client());
+        }
         remove(old);
         try {
             add(node, addresses, isObserver);

@@ -73,6 +73,7 @@ final class OutsideCommandsIT {
                     "own.yaml",
                     member(1, 1, "") + member(2, 2, "") + member(3, 3, ", external-address: '" + external + "'"));
             Process third = start(processes, own, "n3", "--join");
+            assertThat(third.inputReader().readLine()).contains("serves clients");
             succeed(
                     "member",
                     "add",

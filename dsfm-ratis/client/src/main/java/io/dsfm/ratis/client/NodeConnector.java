@@ -80,6 +80,11 @@ public final class NodeConnector {
         throw new RefusedException(String.join("; ", failures.values()) + ": address=" + address);
     }
 
+    /** Whether the connections so far show that this machine can use the members' client addresses. */
+    public boolean isInsideNetwork() {
+        return routes.isInside();
+    }
+
     private void rememberAlias(HostPort address, Welcome welcome) {
         for (Member member : welcome.getMembersList()) {
             HostPort advertised = Routes.parse(member.getClientAddress());

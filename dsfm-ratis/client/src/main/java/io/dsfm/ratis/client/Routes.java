@@ -42,6 +42,8 @@ final class Routes {
     /** Whether a given address is a member's external address, which shows that the client is outside. */
     private boolean isOutside;
 
+    private boolean hasTunneled;
+
     private final List<HostPort> given;
     private String group = "";
 
@@ -174,6 +176,7 @@ final class Routes {
         }
         Target target = target(route.address());
         target.failed.remove(route.way());
+        hasTunneled |= route.isTunnel();
         if (!route.isTunnel()) {
             target.reached = route;
             target.failingNanos = null;
@@ -187,6 +190,14 @@ final class Routes {
         if (!route.isTunnel() && target.failingNanos == null) {
             target.failingNanos = nowNanos;
         }
+    }
+
+    /** Whether the members' client addresses have proved usable: one has worked, and no tunnel was needed. */
+    synchronized boolean isInside() {
+        return !hasTunneled
+                && targets.values().stream()
+                        .anyMatch(target ->
+                                !target.node.isEmpty() && target.reached != null && target.reached.isOwnAddress());
     }
 
     /** Whether {@link #next} would return a route that has not failed. */

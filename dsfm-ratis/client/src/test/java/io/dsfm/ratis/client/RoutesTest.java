@@ -41,7 +41,10 @@ final class RoutesTest {
     void keepsATunnelUntilTheDirectRouteWorks() {
         Routes routes = welcomedAt(N1);
         failNext(routes, N3, 0);
+        assertThat(routes.isInside()).isTrue();
+        assertThat(welcomedAt(FORWARDED).isInside()).isFalse();
         routes.onWelcome(routes.next(N3, true, 0), welcome("n3"));
+        assertThat(routes.isInside()).isFalse();
         assertThat(routes.next(N3, true, 0).isTunnel()).isTrue();
 
         routes.onWelcome(routes.next(N3, false, 0), welcome("n3"));

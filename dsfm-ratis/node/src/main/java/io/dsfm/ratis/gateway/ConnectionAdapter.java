@@ -176,7 +176,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         try {
             member = gateway.node().tunnelTarget(address);
         } catch (RefusedException e) {
-            goodbye(GoodbyeReason.NO_TUNNEL, String.valueOf(e.getMessage()));
+            goodbye(GoodbyeReason.NO_TUNNEL, e.refusal().getDetail());
             return;
         }
         ChannelFuture connecting = Tunnel.connect(gateway.transport(), channel, member);
