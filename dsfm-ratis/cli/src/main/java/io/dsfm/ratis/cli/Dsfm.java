@@ -65,6 +65,8 @@ public final class Dsfm implements Runnable {
     /** Runs one command and exits with its exit code. */
     public static void main(String[] arguments) {
         AddressCache.shorten();
+        // A node has one certificate, and the JDK would reject a client whose server name contains an underscore.
+        System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
         System.setProperty(JvmFlags.OWN_LOG, Boolean.toString(true));
         JulBridge.install();
         System.exit(commandLine(System.getenv(), System.in, arguments)
