@@ -13,7 +13,9 @@ import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.ProcessorCheck;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.Surroundings;
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.tls.NodeTls;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +80,8 @@ final class NodeCommand extends DsfmCommand {
 
     @Override
     public Integer call() throws Exception {
+        // Ratis registers with JMX before it accepts entries, and starting JMX takes a few hundred milliseconds.
+        Daemons.start("preload", ManagementFactory::getPlatformMBeanServer);
         if (name != null) {
             overrides.set("node", name);
         }

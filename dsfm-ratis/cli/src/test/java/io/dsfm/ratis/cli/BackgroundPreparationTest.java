@@ -99,7 +99,7 @@ final class BackgroundPreparationTest {
         preparation.start(
                 node,
                 () -> {
-                    throw new OutOfMemoryError("planted");
+                    throw new OutOfMemoryError("injected");
                 },
                 () -> steps.add("archive"));
 

@@ -245,7 +245,7 @@ public final class NodeProcess {
 
     /** Waits until the node serves clients. Keeps waiting if it is killed deliberately, since it may be restarted. */
     void awaitServing(long deadlineNanos) {
-        while (status().isEmpty()) {
+        while (status().map(Status::getRestoring).orElse(true)) {
             SupervisedProcess present = started();
             if (!present.isAlive() && !present.isExitExpected()) {
                 throw new ClusterException("node exited during startup: node=" + id() + ", exitStatus="

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>The state is restored before joining in three cases:
  *
  * <ul>
- *   <li>The node is the only voter. It would elect itself, since nobody could reject it.
+ *   <li>The node is the only voter. It would elect itself, since no other node could reject it.
  *   <li>The snapshot's header or length is wrong.
  *   <li>Log segments must be deleted, which only a verified snapshot justifies.
  * </ul>

@@ -184,13 +184,13 @@ final class RestoringNodeTest {
     void aFailedRestoreFailsTheStartAndReleasesTheDataDirectory() throws Exception {
         String victim = stopFollowerWithSnapshot();
         DsfmNode node = group.launch(victim, catalog(() -> {
-            throw new IOException("planted");
+            throw new IOException("injected");
         }));
 
         assertThatThrownBy(node::awaitRestored)
                 .isInstanceOfSatisfying(
                         NodeStartException.class, e -> assertThat(e.kind()).isEqualTo(NodeStartException.Kind.DAMAGED))
-                .hasMessageContainingAll("cannot restore the snapshot", "planted");
+                .hasMessageContainingAll("cannot restore the snapshot", "injected");
 
         group.start(victim);
         assertSameStateAt(INPUTS);

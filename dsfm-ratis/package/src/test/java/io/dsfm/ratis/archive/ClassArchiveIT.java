@@ -159,7 +159,8 @@ final class ClassArchiveIT {
         Run stopped = startUntil(environment, "--config=" + config, hasScratch);
 
         assertThat(stopped.exitCode()).as(stopped.output()).isZero();
-        assertThat(stopped.output())
+        // On a busy machine, Ratis may warn when its idle log worker is woken for the shutdown.
+        assertThat(stopped.output().replaceAll(".*got interrupted while still running", ""))
                 .containsSubsequence("serves clients", step)
                 .doesNotContain("WARN", "ERROR", "Exception");
         assertThat(temporary).isDirectoryNotContaining("glob:**/dsfm-*");

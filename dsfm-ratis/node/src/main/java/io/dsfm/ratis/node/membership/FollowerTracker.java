@@ -22,6 +22,8 @@ public final class FollowerTracker {
     /** A follower is lagging if it has not executed the results released this many ticks ago. */
     private static final int TICKS_BEHIND_MAX = 100;
 
+    private static final String RESTORING = "it is still restoring its state";
+
     private record Report(long executedIndex, boolean isRecovering) {}
 
     private final Map<String, Report> reports = new HashMap<>();
@@ -109,9 +111,10 @@ public final class FollowerTracker {
         if (!votes(node)) {
             return "it is not a voter";
         }
-        return busy.contains(node) && !disconnected.contains(node)
-                ? "it is busy with a snapshot"
-                : whyNotCaughtUp(node);
+        if (busy.contains(node) && !disconnected.contains(node)) {
+            return restoring.contains(node) ? RESTORING : "it is busy with a snapshot";
+        }
+        return whyNotCaughtUp(node);
     }
 
     /** Returns why a node, voter or not, is not caught up, or null if no reason is known. */
@@ -124,7 +127,7 @@ public final class FollowerTracker {
             return null;
         }
         if (report.isRecovering() && report.executedIndex() == EntryId.NONE.index()) {
-            return "it is still restoring its state";
+            return RESTORING;
         }
         return isBehind(report) ? "it is lagging behind the released results" : whyRecovering(report);
     }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.BooleanSupplier;
 
-/** A snapshot's content, which fails at the next read once nobody needs the restore any more. */
+/** A snapshot's content, which fails at the next read once the restore is cancelled. */
 final class CancellableInput extends FilterInputStream {
 
     private final BooleanSupplier isCancelled;

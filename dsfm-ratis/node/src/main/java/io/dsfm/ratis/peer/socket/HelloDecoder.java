@@ -24,7 +24,10 @@ final class HelloDecoder extends LengthFieldBasedFrameDecoder {
     @Override
     protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
         // Read as a length, a TLS record header far exceeds the limit, so it cannot be a valid hello.
-        if (in.readableBytes() >= HEADER_BYTES && SslHandler.isEncrypted(in, false)) {
+        // A hello starts with a zero byte. Checking that first avoids initializing TLS, which would delay a restart.
+        if (in.readableBytes() >= HEADER_BYTES
+                && in.getByte(in.readerIndex()) != 0
+                && SslHandler.isEncrypted(in, false)) {
             in.skipBytes(in.readableBytes());
             throw new IOException("TLS connection to a node without TLS; " + NodeTls.ALL_OR_NONE);
         }
