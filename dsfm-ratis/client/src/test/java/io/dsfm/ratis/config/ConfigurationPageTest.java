@@ -114,6 +114,7 @@ final class ConfigurationPageTest {
         defaults.put("members.role", NodeConfigWriter.name(config.self().role())); // written only for observers
         defaults.put(
                 "listen.tunnels", config.network().tunnels() ? "on" : "off"); // written only with other listen settings
+        defaults.put("arbiter.digest-interval", "" + config.arbiter().digestInterval()); // written only if changed
         String section = "";
         for (String line : NodeConfigWriter.format(config).lines().toList()) {
             String[] parts = line.strip().split(": ?", 2);

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Reads an instance's digest for a status request without delaying results. A slow digest is taken only while no inputs
- * arrive, within a {@link DigestBudget} of its own, and once per state.
+ * arrive, within a time budget of its own, and once per state.
  *
  * <p>Threading: any thread calls {@link #read}; the fields belong to the instance's thread.
  */

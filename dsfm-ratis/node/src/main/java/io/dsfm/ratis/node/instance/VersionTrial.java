@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * the committed log, so the instance never pauses for it.
  *
  * <p>If the new build executes the active version, the copy runs on that build. It can stay as a standby that follows
- * the log until the instance {@linkplain #take takes it} at the activation entry. Otherwise the copy is converted, to
+ * the log until the instance takes it at the activation entry. Otherwise the copy is converted, to
  * test and time the conversion.
  *
  * <p>Threading: a dedicated thread. The copy changes hands under {@code executing}.
