@@ -198,6 +198,17 @@ final class RollingUpgradeIT {
         eventually("the released version answers", () -> answered.get() > 100);
 
         replace("n1", next);
+        for (String leader : List.of("n2", "n1")) { // an old leader grants no turns, and old followers serve no files
+            lead(leader);
+            for (String node : NODES) {
+                assertThat(ask(
+                                        node,
+                                        client -> client.onProgress(progress -> false)
+                                                .snapshot())
+                                .getSequence())
+                        .isPositive();
+            }
+        }
         replace("n2", next);
         lead("n1");
         assertThatThrownBy(() -> ask("n1", client -> client.activate(FeeProvider.VERSION)))

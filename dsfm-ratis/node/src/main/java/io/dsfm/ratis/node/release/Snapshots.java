@@ -296,7 +296,7 @@ public final class Snapshots {
         job = null;
         isWaiting = mustWait;
         List<Need> settled = needs.stream().filter(isSettled).toList();
-        needs.removeIf(isSettled);
+        needs.removeAll(settled);
         return settled;
     }
 
