@@ -64,9 +64,18 @@ public final class Drill {
         this.client = client;
         this.ledger = ledger;
         this.results = results;
-        this.rate = Integer.getInteger("bench.rate", servers.cluster().option("rate", 5_000));
-        this.duration = Duration.ofSeconds(
-                Integer.getInteger("bench.seconds", servers.cluster().option("seconds", 300)));
+        this.rate = rate(servers.cluster());
+        this.duration = duration(servers.cluster());
+    }
+
+    /** Requests per second. */
+    public static int rate(Cluster cluster) {
+        return Integer.getInteger("bench.rate", cluster.option("rate", 5_000));
+    }
+
+    /** The planned duration. The warm-up comes before it, and is at most half as long. */
+    public static Duration duration(Cluster cluster) {
+        return Duration.ofSeconds(Integer.getInteger("bench.seconds", cluster.option("seconds", 300)));
     }
 
     /** Warms up and runs the scenario. Returns a description of each event that failed. */
@@ -92,16 +101,6 @@ public final class Drill {
 
     public ServerCluster servers() {
         return servers;
-    }
-
-    /** Requests per second. */
-    public int rate() {
-        return rate;
-    }
-
-    /** The planned duration, without the warm-up. */
-    public Duration duration() {
-        return duration;
     }
 
     /** Lets the load run until this share of the planned duration has passed. */

@@ -31,6 +31,7 @@ import java.util.function.Function;
 final class DsfmOperator implements Operator {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
+    private static final int REPORTED_LINES = 4;
 
     private final Cluster cluster;
     /** Kept open, so that polling costs the machine little. */
@@ -75,6 +76,7 @@ final class DsfmOperator implements Operator {
                 "variants: [" + cluster.option(DsfmSystem.VARIANTS, "") + "]",
                 "release: " + cluster.option(DsfmSystem.RELEASE, ""),
                 cluster.option(DsfmSystem.MORE_SETTINGS, ""),
+                scenarioName().equals(StallScenarios.SNAPSHOTS) ? StallScenarios.snapshotThreshold(cluster) : "",
                 "members:"));
         for (Node member : cluster.nodes()) {
             lines.add("  - {node: " + DsfmSystem.id(member) + ", raft-address: '" + member.address(DsfmSystem.RAFT_PORT)
@@ -130,7 +132,7 @@ final class DsfmOperator implements Operator {
         return server.process().awaitExit(TIMEOUT);
     }
 
-    /** Runs an administrative command, and fails with its output unless it succeeds in time. */
+    /** Runs an administrative command, and fails with the end of its output unless it succeeds in time. */
     void command(String name, List<String> arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(launcher(), name));
         command.addAll(arguments);
@@ -143,15 +145,20 @@ final class DsfmOperator implements Operator {
             process.killAndWait();
         }
         if (process.exitStatus() != 0) {
+            List<String> lines = Files.readAllLines(log);
             throw new IOException("'dsfm " + name + "' failed: exitStatus=" + process.exitStatus() + ", output="
-                    + String.join(" / ", Files.readAllLines(log)));
+                    + String.join(" / ", lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size())));
         }
+    }
+
+    private String scenarioName() {
+        return cluster.option(DsfmSystem.SCENARIO, "");
     }
 
     @Override
     public Scenario scenario() {
         StallScenarios stalls = new StallScenarios(this);
-        return switch (cluster.option(DsfmSystem.SCENARIO, "")) {
+        return switch (scenarioName()) {
             case StallScenarios.SNAPSHOTS -> stalls::snapshots;
             case StallScenarios.UPGRADE -> stalls::upgrade;
             case StallScenarios.STEADY -> drill -> drill.idleUntil(1);

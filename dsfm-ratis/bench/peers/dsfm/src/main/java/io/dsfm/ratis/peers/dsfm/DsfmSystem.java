@@ -77,8 +77,7 @@ public final class DsfmSystem implements SystemUnderTest {
                 Map.of(RELEASE, name, APPLICATION, TableProvider.APPLICATION, VARIANTS, TableProvider.PLAIN);
         Map<String, String> frozen = Map.of(VARIANTS, TableProvider.FROZEN);
         Map<String, String> brief = Setup.merge(plain, Map.of("seconds", "40"));
-        Map<String, String> snapshots = Setup.merge(
-                brief, Map.of(SCENARIO, StallScenarios.SNAPSHOTS, MORE_SETTINGS, StallScenarios.FREQUENT_SNAPSHOTS));
+        Map<String, String> snapshots = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.SNAPSHOTS));
         Map<String, String> upgrade = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.UPGRADE));
         Map<String, String> steady = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.STEADY, "rate", "20000"));
         boolean isDefault = level == Release.COMMITTED;

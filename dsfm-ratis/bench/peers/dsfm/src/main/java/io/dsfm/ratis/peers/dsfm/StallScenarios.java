@@ -1,11 +1,10 @@
 package io.dsfm.ratis.peers.dsfm;
 
-import io.dsfm.ratis.peers.CountingStateMachine;
+import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.Drill;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Operator;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -16,32 +15,35 @@ record StallScenarios(DsfmOperator operator) {
     static final String UPGRADE = "upgrade";
     static final String STEADY = "steady";
 
-    /** The smallest threshold. For a large state, a node raises it to {@link #SNAPSHOT_INTERVAL_BYTES}. */
-    static final String FREQUENT_SNAPSHOTS = "snapshots: {every-bytes: 1MiB}";
+    /** More than a request takes up in the log. */
+    private static final long REQUEST_BYTES = 128;
+    /** More than the requests that fill a state of 1 GiB take up. */
+    private static final long FILL_BYTES = 1 << 20;
 
-    private static final long SNAPSHOT_INTERVAL_BYTES = 16 << 20;
     private static final long LAG_MILLIS = 100;
     private static final int NEW_VERSION = 2;
 
-    /** Starts with a requested snapshot, which postpones the automatic one beyond the pause. */
+    /**
+     * The setting that makes the first automatic snapshot due shortly after the warm-up and the pause of
+     * {@link #snapshots}. For a large state, the nodes then raise the threshold, so no second one interferes.
+     */
+    static String snapshotThreshold(Cluster cluster) {
+        long requests = Drill.rate(cluster) * Drill.duration(cluster).toSeconds() * 3 / 4;
+        return "snapshots: {every-bytes: " + (FILL_BYTES + requests * REQUEST_BYTES) / 1024 + "KiB}";
+    }
+
     void snapshots(Drill drill) throws Exception {
-        drill.event("requested snapshot", drill::snapshot);
-        List<Node> nodes = drill.servers().cluster().nodes();
-        long[] before = new long[nodes.size()];
-        for (Node node : nodes) {
-            before[node.index()] = operator.glance(node).getSnapshotIndex();
-        }
+        Cluster cluster = drill.servers().cluster();
         pause(drill);
-        Duration timeout = Operator.TIMEOUT.plusSeconds(
-                SNAPSHOT_INTERVAL_BYTES / CountingStateMachine.REQUEST_LENGTH / drill.rate());
         drill.event("automatic snapshot", () -> {
-            for (Node node : nodes) {
+            for (Node node : cluster.nodes()) {
                 Drill.await(
                         "an automatic snapshot on " + DsfmSystem.id(node),
-                        timeout,
-                        () -> operator.glance(node).getSnapshotIndex() > before[node.index()]);
+                        Operator.TIMEOUT.plus(Drill.duration(cluster)),
+                        () -> operator.glance(node).getSnapshotIndex() > 0);
             }
         });
+        drill.event("requested snapshot", drill::snapshot);
         drill.event(
                 "follower kill", () -> drill.servers().kill(drill.leaderLast().get(0)));
         drill.event("requested snapshot, one node down", drill::snapshot);
@@ -73,7 +75,7 @@ record StallScenarios(DsfmOperator operator) {
     }
 
     private static void pause(Drill drill) throws InterruptedException {
-        TimeUnit.NANOSECONDS.sleep(drill.duration().toNanos() / 4);
+        TimeUnit.NANOSECONDS.sleep(Drill.duration(drill.servers().cluster()).toNanos() / 4);
     }
 
     /** Notes the time from the launch until the node stores new entries, and until the node has executed the log. */
