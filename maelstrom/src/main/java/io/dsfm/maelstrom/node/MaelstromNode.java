@@ -171,7 +171,7 @@ public final class MaelstromNode implements AutoCloseable {
         reply(message, Message.newBody(CLOCK_JUMP + "_ok"));
     }
 
-    /** Replies at once, and only logs the outcome. */
+    /** Replies immediately, and only logs the outcome. */
     private void onSnapshot(GroupNode started, Message message) {
         var unused = started.snapshot().whenComplete((index, failure) -> {
             if (failure == null) {

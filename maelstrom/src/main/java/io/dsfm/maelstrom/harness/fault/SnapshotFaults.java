@@ -36,7 +36,7 @@ public final class SnapshotFaults {
                 seed % 2 == 0 ? "hash" : "alternate");
     }
 
-    /** Asks all nodes at once, as {@code dsfm snapshot} does. */
+    /** Asks all nodes simultaneously, as {@code dsfm snapshot} does. */
     Healer requestEverywhere() {
         request(targets.nodes());
         return () -> {};
