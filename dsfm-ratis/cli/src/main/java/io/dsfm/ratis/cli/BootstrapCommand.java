@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code dsfm bootstrap}: starts a new group whose nodes must not do so by themselves. The nodes check that all are empty. */
+/** {@code dsfm bootstrap}: starts a new group whose nodes must not do so automatically. The nodes check that all are empty. */
 @Command(
         name = "bootstrap",
         defaultValueProvider = GroupWait.LongDeadline.class,

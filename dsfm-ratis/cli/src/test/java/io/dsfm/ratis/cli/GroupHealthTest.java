@@ -79,6 +79,7 @@ final class GroupHealthTest {
         start("n2", List.of("n2"), "auto");
         String id = run("n1", "bootstrap").out().replaceAll("(?s).*groupId=(\\w+).*", "$1");
         assertThat(run("n2", "bootstrap").exitCode()).isZero();
+        assertThat(run("n2", "submit", "--hex", "00").exitCode()).isZero();
 
         CommandRun both = CommandRun.of("status", "--nodes", clientAddress("n1") + "," + clientAddress("n2"));
 
@@ -87,7 +88,10 @@ final class GroupHealthTest {
         assertThat(run("n1", "submit", "--group-id", id, "--hex", "00").exitCode())
                 .isZero();
         for (List<String> command : List.of(
-                List.of("submit", "--hex", "00"), List.of("tail", "--hex"), List.of("snapshot"), List.of("status"))) {
+                List.of("submit", "--hex", "00"),
+                List.of("tail", "--hex", "--from", "1", "--count", "1"),
+                List.of("snapshot"),
+                List.of("status"))) {
             CommandRun refused = run(
                     "n2",
                     Stream.concat(command.stream(), Stream.of("--group-id", id)).toArray(String[]::new));

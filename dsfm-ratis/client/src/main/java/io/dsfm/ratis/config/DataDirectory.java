@@ -247,12 +247,24 @@ public final class DataDirectory implements AutoCloseable {
         if (Files.exists(path.resolve(DataIdentity.FILE))) {
             DataIdentity stored = DataIdentity.read(path);
             requireOwn(config, own, stored);
-            if (stored.members().isEmpty()) {
+            if (stored.members().isEmpty()
+                    || stored.formatVersion() == own.formatVersion()
+                            && !stored.equals(own)
+                            && hasNeverParticipated(path)) {
                 own.write(path);
             }
         } else {
             requireUnused(config);
             own.write(path);
+        }
+    }
+
+    /** Whether the node is still waiting to join, so that its members can be corrected. */
+    private static boolean hasNeverParticipated(Path directory) {
+        try {
+            return Files.readAllLines(directory.resolve("membership"), UTF_8).contains("standing=new");
+        } catch (IOException e) {
+            return false; // older data has no such file
         }
     }
 
@@ -271,7 +283,7 @@ public final class DataDirectory implements AutoCloseable {
         compare("specification version", stored.specificationVersion(), own.specificationVersion(), found, accepted);
         boolean isConfigured = stored.formatVersion() == own.formatVersion()
                 && !Files.exists(config.dataDirectory().resolve(MEMBERS_FILE));
-        if (isConfigured && !stored.members().isEmpty()) {
+        if (isConfigured && !stored.members().isEmpty() && !hasNeverParticipated(config.dataDirectory())) {
             compare("members", stored.members(), own.members(), found, accepted);
         }
         if (!found.isEmpty()) {

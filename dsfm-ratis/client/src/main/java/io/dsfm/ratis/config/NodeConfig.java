@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param instances how each of the {@code variants} runs, in the same order
  * @param threads the idle strategy
  * @param network the listen addresses and external addresses
- * @param bootstrap whether the node may start a new group by itself
+ * @param bootstrap whether the node may start a new group automatically
  */
 public record NodeConfig(
         String group,

@@ -21,7 +21,7 @@ public final class CatchUpTracker {
     /** The lag that counts as none, apart from the time between probes. */
     private static final long CLOSE_NANOS = Duration.ofMillis(500).toNanos();
     /** Probe ids run from 1 to this value, and then repeat. */
-    public static final long PROBE_ID_MAX = 1 << 20;
+    private static final long PROBE_ID_MAX = 1 << 20;
 
     private static final class Probe {
         private final long id;
@@ -93,7 +93,7 @@ public final class CatchUpTracker {
         isCaughtUp |= isClose || nowNanos - toleratedNanos >= 2 * toleranceNanos;
     }
 
-    /** Returns the verdict, which expires by itself if {@link #update} is no longer called. */
+    /** Returns the verdict, which expires if {@link #update} is no longer called. */
     public boolean isCaughtUp(long nowNanos) {
         return isCaughtUp && lagNanos(nowNanos) <= toleranceNanos;
     }

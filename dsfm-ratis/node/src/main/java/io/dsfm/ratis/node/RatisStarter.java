@@ -55,6 +55,9 @@ final class RatisStarter {
         }
         try {
             RaftProperties properties = RatisSettings.properties(config, storage, durability);
+            if (stored.join().isAlone() && !stored.join().isParticipating()) {
+                RatisSettings.deferFirstElection(properties);
+            }
             RaftServer server = RaftServer.newBuilder()
                     .setServerId(RaftPeerId.valueOf(config.node()))
                     .setGroup(RatisSettings.group(config, stored.members().list(), stored.isNonVoter()))

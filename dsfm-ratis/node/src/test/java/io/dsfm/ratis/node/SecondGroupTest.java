@@ -134,6 +134,33 @@ final class SecondGroupTest {
         }
     }
 
+    /** Raft would let it elect itself, since it needs nobody's vote. */
+    @Test
+    void aLoneEmptyNodeThatMustNotBootstrapNeverLeadsAndRejoinsOnceItsFileIsCorrected() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
+                GroupClient client = group.client()) {
+            client.submit(input("one")).get(30, TimeUnit.SECONDS);
+            group.stop("n1");
+            FileTree.delete(directory.resolve("n1"));
+            group.start(
+                    "n1",
+                    group.config("n1")
+                            .withMembers(List.of(group.config("n1").self()))
+                            .with(Bootstrap.NEVER));
+
+            long waitedMillis = 2 * group.config("n1").timeouts().electionMax().toMillis();
+            eventually(
+                    "its election timeout has passed", () -> group.status("n1").getUptimeMillis() > waitedMillis);
+            assertThat(group.status("n1").getTerm()).isZero();
+            assertThat(group.status("n1").getWarningsList())
+                    .anyMatch(warning -> warning.contains("has data of that group"));
+
+            group.stop("n1");
+            group.start("n1");
+            assertThat(group.digestsAt(1)).hasSize(3);
+        }
+    }
+
     private static String awaitId(TestGroup group, String node) {
         eventually(
                 node + " has a group id",

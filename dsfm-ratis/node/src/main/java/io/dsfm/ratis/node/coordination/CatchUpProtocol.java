@@ -26,7 +26,7 @@ public final class CatchUpProtocol {
     private final Execution execution;
     private final LeaderLease lease;
     private final Duration tolerance;
-    /** Guarded by itself. */
+    /** Used only under its own lock. */
     private final CatchUpTracker tracker;
 
     private final long startNanos = System.nanoTime();

@@ -486,6 +486,10 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
             if (hasJoined) {
                 appendGate.open();
             }
+            if (hasJoined && join.isAlone()) {
+                membership.follow(); // enables elections
+                log.startFirstElection();
+            }
             join.onProgress();
             if (hasJoined && join.isFounder()) {
                 rivals.onFounded(System.currentTimeMillis());

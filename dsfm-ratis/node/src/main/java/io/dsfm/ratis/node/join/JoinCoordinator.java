@@ -139,6 +139,11 @@ public final class JoinCoordinator {
         return isParticipating;
     }
 
+    /** Whether this node was the only voter when it started. */
+    public boolean isAlone() {
+        return members.size() == 1;
+    }
+
     /** Whether this node is being added and has not yet seen the addition committed. */
     public boolean isNew() {
         return !isAdded

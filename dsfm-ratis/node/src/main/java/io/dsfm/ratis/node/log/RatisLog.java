@@ -151,9 +151,10 @@ public final class RatisLog implements LogWriter {
      */
     public boolean startElection(String leader) throws IOException {
         EntryId last = lastEntry();
-        if (last.equals(EntryId.NONE)) {
-            return false;
-        }
+        return !last.equals(EntryId.NONE) && startElection(leader, last);
+    }
+
+    private boolean startElection(String leader, EntryId last) throws IOException {
         return server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                         .setServerRequest(requestOf(leader))
                         .setLeaderLastEntry(
@@ -195,6 +196,14 @@ public final class RatisLog implements LogWriter {
                 .setCandidateTerm(term() + 1)
                 .setCandidateLastEntry(TermIndex.valueOf(0, 0).toProto())
                 .build());
+    }
+
+    /** Ends {@link RatisSettings#deferFirstElection}, and campaigns. */
+    public void startFirstElection() throws IOException {
+        RatisSettings.resetFirstElection(server.getProperties());
+        if (!startElection(server.getId().toString(), lastEntry())) {
+            advanceTerm(term() + 1); // restarts the election timer
+        }
     }
 
     /** Ratis's directory for the group's log and snapshots. */

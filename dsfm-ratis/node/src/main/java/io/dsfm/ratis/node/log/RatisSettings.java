@@ -131,6 +131,24 @@ public final class RatisSettings {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, duration(timeouts.electionMax()));
     }
 
+    /**
+     * Keeps a new division from campaigning until {@link RatisLog#startFirstElection}. A lone voter needs nobody's vote, so
+     * nothing else stops it from electing itself before elections can be disabled.
+     */
+    public static void deferFirstElection(RaftProperties properties) {
+        TimeDuration longest = TimeDuration.valueOf(20, TimeUnit.DAYS); // Ratis needs the milliseconds to fit an int
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, longest);
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, longest);
+    }
+
+    /** Gives the first election the same timeout as any other. */
+    static void resetFirstElection(RaftProperties properties) {
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
+                properties, RaftServerConfigKeys.Rpc.timeoutMin(properties));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
+                properties, RaftServerConfigKeys.Rpc.timeoutMax(properties));
+    }
+
     private static void setTransport(RaftProperties properties) {
         RaftConfigKeys.Rpc.setType(properties, new PeerRpcType());
     }
@@ -140,8 +158,7 @@ public final class RatisSettings {
         TimeDuration max = duration(timeouts.electionMax());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, min);
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, max);
+        resetFirstElection(properties);
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(3, TimeUnit.SECONDS));
     }
 

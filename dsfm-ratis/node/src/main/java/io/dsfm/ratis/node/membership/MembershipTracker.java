@@ -307,6 +307,7 @@ public final class MembershipTracker {
      */
     private void updateElections(RatisMembers configuration, MemberList list) {
         boolean hasVote = join.isNew() ? list.voterIds().contains(self) : !list.isObserver(self);
+        hasVote &= !join.isAlone() || join.isParticipating(); // an empty lone voter would elect itself
         setElectionsEnabled(
                 hasVote || configuration.isListener()); // a listener never campaigns, and must be able to once promoted
     }

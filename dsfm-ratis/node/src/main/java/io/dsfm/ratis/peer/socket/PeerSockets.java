@@ -46,7 +46,7 @@ public final class PeerSockets implements PeerNetwork {
     /** How long running nodes get to call: one reconnect interval, with a margin. */
     private static final long CALLERS_MILLIS = 300;
     /** The same for a node that lists no other, and so has no other source of information. */
-    private static final long LONE_CALLERS_MILLIS = 1_000;
+    private static final long LONE_CALLERS_MILLIS = 600;
 
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final String group;
