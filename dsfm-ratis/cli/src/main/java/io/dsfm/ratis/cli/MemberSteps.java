@@ -26,7 +26,7 @@ final class MemberSteps {
      */
     private static final String TOO_FEW = "the others could not elect another";
 
-    private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SPREAD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final GroupOptions group;
 
@@ -68,24 +68,25 @@ final class MemberSteps {
                         request,
                         leader -> find(leader.getMembersList(), node).isPresent())
                 .make();
-        if (!isInside) {
-            awaitReachable(node, addresses.client());
+        String problem = isInside ? "" : reachPatiently(node, addresses.client());
+        if (!problem.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    node + " was added without a vote, but does not answer at client-address " + addresses.client()
+                            + ": " + problem + "; correct the address with 'dsfm member set'");
         }
         return Optional.empty();
     }
 
-    /** Checks a new member's client address, allowing for the time that other nodes need to learn of the member. */
-    private void awaitReachable(String node, HostPort client) throws Exception {
+    /** Like {@link #reach}, but allows the node that opens the tunnel some time to learn the address. */
+    private String reachPatiently(String node, HostPort client) throws Exception {
         long endNanos = System.nanoTime() + SPREAD_NANOS;
-        for (String problem = reach(node, client); !problem.isEmpty(); problem = reach(node, client)) {
-            if (System.nanoTime() - endNanos > 0) {
-                throw new CommandException(
-                        ExitCode.FAILED,
-                        node + " was added without a vote, but does not answer at client-address " + client + ": "
-                                + problem + "; correct the address with 'dsfm member set'");
-            }
+        String problem = reach(node, client);
+        while (!problem.isEmpty() && System.nanoTime() - endNanos < 0) {
             Thread.sleep(GroupLeader.PAUSE_MILLIS);
+            problem = reach(node, client);
         }
+        return problem;
     }
 
     /** Fails if an existing member has other addresses or another type than requested. */
@@ -144,6 +145,10 @@ final class MemberSteps {
     /** Checks that the node answers at the client address, because clients will be redirected there. */
     private void requireReachable(String node, HostPort client) throws Exception {
         String problem = reach(node, client);
+        if (!problem.isEmpty()) {
+            NodeRequests.application(group); // any answer shows whether this command is inside the group's network
+            problem = group.connector().isInsideNetwork() ? problem : reachPatiently(node, client);
+        }
         if (!problem.isEmpty()) {
             throw new CommandException(
                     ExitCode.FAILED,

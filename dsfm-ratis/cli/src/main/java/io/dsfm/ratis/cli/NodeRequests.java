@@ -201,6 +201,7 @@ final class NodeRequests {
     /** Returns the application that the group runs, retrying until a node answers or the deadline passes. */
     static String application(GroupOptions group) throws ConfigException, CommandException {
         try {
+            List<NodeAnswer<Status>> before = List.of();
             while (true) {
                 // Take the first answer, so that a hung node does not use up the whole deadline.
                 List<NodeAnswer<Status>> answers = ask(group.nodes(), group, group.left(), NodeClient::status, true);
@@ -209,8 +210,11 @@ final class NodeRequests {
                     return first.getApplication();
                 }
                 if (GroupLeader.isOver(group)) {
-                    throw noneReachable(answers);
+                    // The deadline may have cut the last attempt short, which would hide a reason such as an expired
+                    // certificate.
+                    throw noneReachable(before.isEmpty() ? answers : before);
                 }
+                before = answers;
                 Thread.sleep(GroupLeader.PAUSE_MILLIS);
             }
         } catch (InterruptedException e) {
