@@ -146,9 +146,10 @@ final class VariantJarTest {
         return answer[0];
     }
 
-    private record Context(long index, long sequence, long timestampNanos, long clientId) implements InputContext {
+    private record Context(long index, long sequence, long timestampNanos, long clientId, int activeVersion)
+            implements InputContext {
         Context() {
-            this(1, 1, 1, 1);
+            this(1, 1, 1, 1, 1);
         }
     }
 }
