@@ -94,6 +94,17 @@
                             <outputDirectory>${lib.directory}</outputDirectory>
                         </configuration>
                     </execution>
+                    <!-- The whole program's class path, where earlier versions wrote it. Users' scripts read it; the launcher does not. -->
+                    <execution>
+                        <id>write-class-path</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>build-classpath</goal>
+                        </goals>
+                        <configuration>
+                            <outputFile>${project.basedir}/../../sample-matching-engine/target/class-path</outputFile>
+                        </configuration>
+                    </execution>
                     <execution>
                         <id>copy-lab-jars</id>
                         <phase>prepare-package</phase>
