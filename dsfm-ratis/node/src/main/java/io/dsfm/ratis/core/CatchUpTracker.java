@@ -1,6 +1,5 @@
 package io.dsfm.ratis.core;
 
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Predicate;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class CatchUpTracker {
 
     /** The lag that counts as none, apart from the time between probes. */
-    private static final long CLOSE_NANOS = Duration.ofMillis(500).toNanos();
+    private static final long CLOSE_NANOS = 500_000_000L;
     /** Probe ids run from 1 to this value, and then repeat. */
     private static final long PROBE_ID_MAX = 1 << 20;
 
@@ -47,8 +46,8 @@ public final class CatchUpTracker {
     private boolean isCaughtUp;
 
     /** Creates the tracker of a node that has not caught up. */
-    public CatchUpTracker(Duration tolerance, long nowNanos) {
-        toleranceNanos = tolerance.toNanos();
+    public CatchUpTracker(long toleranceNanos, long nowNanos) {
+        this.toleranceNanos = toleranceNanos;
         reachedNanos = nowNanos - toleranceNanos - 1;
         toleratedNanos = nowNanos;
     }

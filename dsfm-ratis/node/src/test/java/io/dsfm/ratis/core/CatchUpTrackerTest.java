@@ -10,7 +10,8 @@ final class CatchUpTrackerTest {
 
     private static final long STEP = Duration.ofMillis(200).toNanos();
 
-    private final CatchUpTracker tracker = new CatchUpTracker(Duration.ofSeconds(5), 0);
+    private final CatchUpTracker tracker =
+            new CatchUpTracker(Duration.ofSeconds(5).toNanos(), 0);
     private long now;
     private long leader = 1_000;
     private long own;

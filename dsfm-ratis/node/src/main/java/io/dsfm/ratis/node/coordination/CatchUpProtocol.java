@@ -40,7 +40,7 @@ public final class CatchUpProtocol {
         this.lease = lease;
         Duration failover = electionMax.multipliedBy(3); // allows for a split vote
         this.tolerance = failover.compareTo(TOLERANCE_MIN) > 0 ? failover : TOLERANCE_MIN;
-        this.tracker = new CatchUpTracker(tolerance, startNanos);
+        this.tracker = new CatchUpTracker(tolerance.toNanos(), startNanos);
     }
 
     /** Returns how long a node may lag or be without a leader before it stops being ready. */
