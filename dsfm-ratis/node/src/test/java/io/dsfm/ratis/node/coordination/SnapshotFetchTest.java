@@ -44,7 +44,7 @@ final class SnapshotFetchTest {
 
     @Test
     void survivesALostLinkAndTheDeletionOfTheFile() throws IOException {
-        byte[] content = new byte[1_000_003];
+        byte[] content = new byte[3_000_003];
         new Random(1).nextBytes(content);
         Path file = Files.write(directory.resolve("snapshot"), content);
 
@@ -80,12 +80,11 @@ final class SnapshotFetchTest {
     }
 
     @Test
-    void chunksShrinkWhileTheyQueue() {
-        int most = SnapshotServer.CHUNK_BYTES_MAX;
-        int least = SnapshotFetch.CHUNK_BYTES_MIN;
-        assertThat(SnapshotFetch.nextChunkBytes(least, 0)).isGreaterThan(least);
-        assertThat(SnapshotFetch.nextChunkBytes(most, 0)).isEqualTo(most);
-        assertThat(SnapshotFetch.nextChunkBytes(most, 10_000_000)).isEqualTo(most / 2);
-        assertThat(SnapshotFetch.nextChunkBytes(least, 10_000_000)).isEqualTo(least);
+    void fewerChunksAreInFlightWhileTheyQueue() {
+        int most = SnapshotFetch.IN_FLIGHT_MAX;
+        assertThat(SnapshotFetch.nextWindow(1, 0)).isEqualTo(2);
+        assertThat(SnapshotFetch.nextWindow(most, 0)).isEqualTo(most);
+        assertThat(SnapshotFetch.nextWindow(most, 10_000_000)).isEqualTo(most / 2);
+        assertThat(SnapshotFetch.nextWindow(1, 10_000_000)).isOne();
     }
 }
