@@ -441,6 +441,11 @@ public final class Replica {
         return Digest64.append(digest, settings.digest());
     }
 
+    /** Whether {@link #digest}, which every snapshot includes, is known to take long enough to delay results. */
+    public boolean isDigestSlow() {
+        return digests.areSlow();
+    }
+
     /** Writes the whole replicated state. */
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);

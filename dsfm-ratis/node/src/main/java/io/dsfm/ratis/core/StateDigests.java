@@ -20,6 +20,11 @@ public interface StateDigests {
     /** Whether to take the digest at a sequence that is a multiple of the interval. */
     boolean isDue(long sequence);
 
+    /** Whether a digest is known to take long enough to delay results. */
+    default boolean areSlow() {
+        return false;
+    }
+
     /** Runs the state machine's digest, for whatever purpose, and returns it. */
     default long measure(LongSupplier digest) {
         return digest.getAsLong();

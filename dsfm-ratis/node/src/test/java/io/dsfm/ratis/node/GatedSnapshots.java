@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 final class GatedSnapshots {
 
     /** Several chunks of a fetch. */
-    private static final int PADDING_BYTES = 300_000;
+    private static final int PADDING_BYTES = 1_500_000;
+
+    private static final long SLOW_DIGEST_NANOS = 60_000_000;
 
     /** The nodes that are writing now. */
     final Set<String> writing = ConcurrentHashMap.newKeySet();
@@ -36,6 +38,7 @@ final class GatedSnapshots {
     final Set<String> diverged = ConcurrentHashMap.newKeySet();
 
     volatile boolean isOpen;
+    volatile boolean isDigestSlow;
 
     StateMachineCatalog catalog() {
         return new StateMachineCatalog(Stream.of("n1", "n2", "n3", "n4")
@@ -78,6 +81,9 @@ final class GatedSnapshots {
 
         @Override
         public long digest() {
+            for (long end = System.nanoTime() + SLOW_DIGEST_NANOS; isDigestSlow && System.nanoTime() - end < 0; ) {
+                LockSupport.parkNanos(1_000_000);
+            }
             return super.digest() + (diverged.contains(node) ? 1 : 0);
         }
 

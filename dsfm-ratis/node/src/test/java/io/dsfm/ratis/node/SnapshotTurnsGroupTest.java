@@ -216,6 +216,26 @@ final class SnapshotTurnsGroupTest {
     }
 
     @Test
+    void aLeaderWithASlowDigestFetchesInsteadOfFreezing() throws Exception {
+        start(NodeConfig.Release.COMMITTED, "frozen-n1", "frozen-n2");
+        String leader = group.awaitLeader();
+        gate.isOpen = true;
+        gate.isDigestSlow = true;
+        var instance = group.node(leader).parts().execution.instances().get(0);
+        eventually(
+                "the digest is known to be slow",
+                () -> instance.execute(replica -> {
+                            replica.digest();
+                            return replica.isDigestSlow();
+                        })
+                        .join());
+
+        await(take(leader));
+
+        assertThat(gate.begun).containsExactlyElementsOf(group.othersThan(leader));
+    }
+
+    @Test
     void aRequestOutlastsItsTimeoutWhileTheNodeReportsProgress() throws Exception {
         start(NodeConfig.Release.COMMITTED, "n1");
         AtomicInteger reports = new AtomicInteger();

@@ -317,13 +317,14 @@ final class SnapshotTurns {
 
     /** Whether no member is going to supply a snapshot, so that the leader has to write its own. */
     boolean isLeaderAlone() {
+        // One entry can take long, for example a conversion, or a rollback that restores a snapshot.
         boolean isAnyComing = heard(member -> !member.isKnown
                         || isUsable(member)
                                 && (hasNeeded(member)
                                         || isInProgress(member)
                                         || member.phase == Phase.RESTORING
-                                        || nowNanos - neededNanos < SILENT_NANOS
-                                        || nowNanos - member.advancedNanos < SILENT_NANOS))
+                                        || nowNanos - neededNanos < CATCH_UP_NANOS_MAX
+                                        || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX))
                 .findAny()
                 .isPresent();
         // A leader that hears from no other voter is about to step down, or its followers are about to return.

@@ -68,6 +68,11 @@ public final class DigestSchedule {
             }
 
             @Override
+            public boolean areSlow() {
+                return isSlow(ordinal);
+            }
+
+            @Override
             public long measure(LongSupplier digest) {
                 long startNanos = nanoClock.getAsLong();
                 long value = digest.getAsLong();

@@ -120,13 +120,17 @@ final class SnapshotJob {
     Draft freeze() throws IOException {
         requireState();
         for (Instance instance : execution.instances()) {
-            if (instance.isTrusted() && call(instance, FrozenReplica::isSupported)) {
+            if (instance.isTrusted() && call(instance, SnapshotJob::freezesQuickly)) {
                 awaitExecuted(() -> instance);
                 Frozen frozen = call(instance, replica -> freeze(instance, replica, COPY_BYTES_MAX));
                 return frozen == null ? null : write(instance, frozen);
             }
         }
         return null;
+    }
+
+    private static boolean freezesQuickly(Replica replica) {
+        return FrozenReplica.isSupported(replica) && !replica.isDigestSlow();
     }
 
     /** Writes the state of the slowest trusted instance, which executes nothing meanwhile unless it can freeze. */

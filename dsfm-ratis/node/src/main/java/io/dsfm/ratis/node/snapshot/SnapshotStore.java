@@ -173,12 +173,12 @@ public final class SnapshotStore implements StateMachineStorage {
     public Temporary writeTemporary(EntryId entry, int version, SnapshotFile.Writer content, WriteControl control)
             throws IOException {
         SnapshotFile.Identity header = version == Versions.ANY ? identity : identity.with(version);
-        return createTemporary(entry, file -> SnapshotFile.writeUnforced(file, header, content, control));
+        return createTemporary(entry, control, file -> SnapshotFile.writeUnforced(file, header, content, control));
     }
 
     /** Like {@link #writeTemporary}, with another node's file. The copy is not verified. */
     public Temporary copyTemporary(SnapshotSource source, WriteControl control) throws IOException {
-        return createTemporary(source.entry(), file -> {
+        return createTemporary(source.entry(), control, file -> {
             try (FileChannel copy = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
                 source.copyTo(control.to(copy));
             }
@@ -189,7 +189,7 @@ public final class SnapshotStore implements StateMachineStorage {
         void create(Path file) throws IOException;
     }
 
-    private Temporary createTemporary(EntryId entry, Creation creation) throws IOException {
+    private Temporary createTemporary(EntryId entry, WriteControl control, Creation creation) throws IOException {
         Stored stored = new Stored(fileOf(entry), entry.term(), entry.index());
         Path file = temporaryDirectory().resolve(stored.file().getFileName() + TEMPORARY_SUFFIX);
         Temporary temporary = new Temporary(file, stored);
@@ -201,7 +201,10 @@ public final class SnapshotStore implements StateMachineStorage {
             return temporary;
         } finally {
             if (!isWritten) { // on a full disk, a partial file would take space from the log
-                Files.deleteIfExists(file);
+                // After a cancellation, an election may be waiting for this thread's instance.
+                try (DeferredDeletion held = DeferredDeletion.of(control.isCancelled() ? List.of(file) : List.of())) {
+                    Files.deleteIfExists(file);
+                }
             }
         }
     }

@@ -252,12 +252,12 @@ final class SnapshotTurnsTest {
     }
 
     @Test
-    void anOldReportDoesNotMakeTheLeaderPause() {
+    void aFollowerThatIsSlowToExecuteOneEntryDoesNotMakeTheLeaderPause() {
         members("a");
         node("a").isStuck = true;
         run(5 * SECOND);
         needed = committed;
-        run(SECOND);
+        run(SnapshotTurns.CATCH_UP_NANOS_MAX - SECOND);
         assertThat(turns.isLeaderAlone()).isFalse();
         run(2 * SECOND);
         assertThat(turns.isLeaderAlone()).as("it really is stuck").isTrue();
