@@ -115,6 +115,7 @@ final class ConfigurationPageTest {
         defaults.put(
                 "listen.tunnels", config.network().tunnels() ? "on" : "off"); // written only with other listen settings
         defaults.put("arbiter.digest-interval", "" + config.arbiter().digestInterval()); // written only if changed
+        defaults.put("bootstrap", NodeConfigWriter.name(config.bootstrap())); // written only if changed
         String section = "";
         for (String line : NodeConfigWriter.format(config).lines().toList()) {
             String[] parts = line.strip().split(": ?", 2);
