@@ -28,7 +28,7 @@ import org.slf4j.event.Level;
  *
  * <ul>
  *   <li>If this node bootstrapped its group by mistake ({@link FoundingRecord#yieldsTo}), it marks its data and stops. A
- *       group from {@code dsfm bootstrap} was meant to be new, and gives way only to one that has a leader.
+ *       rival without a leader has that effect only if {@link #mayHaveMissed} holds.
  *   <li>If only the other group has a leader, this node's data is probably stale, and it serves no reads or streams.
  *   <li>In any case, its status warns of the other group.
  * </ul>
@@ -113,7 +113,7 @@ public final class Rivals implements Claim.Exchange {
         String outranked = null;
         for (Caller rival : rivals) {
             if (founding.yieldsTo(rival.node(), rival.claim())
-                    && (isAutomatic || rival.claim().hasLeader())) {
+                    && (rival.claim().hasLeader() || mayHaveMissed(rival.node()))) {
                 stop(describe(rival, identity));
                 return;
             }
@@ -122,6 +122,14 @@ public final class Rivals implements Claim.Exchange {
             }
         }
         refusal = outranked;
+    }
+
+    /**
+     * Whether lost disks can explain that this group was bootstrapped without a node. If several nodes agree that it is
+     * no member, it is more likely left over from an earlier group, and must not take this one down.
+     */
+    private boolean mayHaveMissed(String node) {
+        return isAutomatic && (isMember.test(node) || founding.met().isEmpty());
     }
 
     private void stop(String evidence) {
