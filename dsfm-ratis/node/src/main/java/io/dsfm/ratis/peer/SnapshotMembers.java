@@ -9,6 +9,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogEntryHeader;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 
 /**
  * Keeps a snapshot transfer from moving a follower's membership backwards.
@@ -48,22 +49,23 @@ final class SnapshotMembers {
 
     /** Removes the configuration from a chunk unless the follower needs it. No append may run meanwhile. */
     static InstallSnapshotRequestProto screen(InstallSnapshotRequestProto chunk, RaftServer.Division follower) {
-        return isNeeded(chunk, follower)
-                ? chunk
-                : chunk.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
-    }
-
-    private static boolean isNeeded(InstallSnapshotRequestProto chunk, RaftServer.Division follower) {
-        if (!chunk.hasLastRaftConfigurationLogEntryProto()
-                || chunk.getLeaderTerm() < follower.getInfo().getCurrentTerm()) {
-            return false;
+        if (!chunk.hasLastRaftConfigurationLogEntryProto()) {
+            return chunk;
         }
+        LogEntryProto members = chunk.getLastRaftConfigurationLogEntryProto();
         RaftLog log = follower.getRaftLog();
         TermIndex snapshot = TermIndex.valueOf(chunk.getSnapshotChunk().getTermIndex());
-        boolean hasReachedSnapshot = log.getLastCommittedIndex() >= snapshot.getIndex() || log.contains(snapshot);
+        boolean isInstalling = chunk.getLeaderTerm() >= follower.getInfo().getCurrentTerm()
+                && log.getLastCommittedIndex() < snapshot.getIndex();
         // Ratis would drop and add an unchanged configuration, and other threads could see the one before it.
-        return !hasReachedSnapshot
-                && !follower.getRaftConf()
-                        .equals(LogProtoUtils.toRaftConfiguration(chunk.getLastRaftConfigurationLogEntryProto()));
+        boolean isKnown = follower.getRaftConf().equals(LogProtoUtils.toRaftConfiguration(members));
+        if (isInstalling && !isKnown && !log.contains(snapshot)) {
+            return chunk;
+        }
+        if (isInstalling && isKnown && chunk.getSnapshotChunk().getDone()) {
+            // Ratis stores a configuration when it applies the entry, which the snapshot is about to replace.
+            ((RaftStorageImpl) follower.getRaftStorage()).writeRaftConfiguration(members);
+        }
+        return chunk.toBuilder().clearLastRaftConfigurationLogEntryProto().build();
     }
 }
