@@ -1,5 +1,6 @@
 package io.dsfm.demo;
 
+import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,7 @@ final class WorkDirectory {
             throw new IllegalArgumentException(
                     "invalid value: --keep=" + keep + ", accepted: a new or empty directory");
         }
-        return new WorkDirectory(Files.createDirectories(keep), false);
+        return new WorkDirectory(Directories.create(keep), false);
     }
 
     Path directory() {

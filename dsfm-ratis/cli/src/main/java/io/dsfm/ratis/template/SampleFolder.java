@@ -2,6 +2,7 @@ package io.dsfm.ratis.template;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dsfm.ratis.config.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -46,7 +47,7 @@ public record SampleFolder(Sample sample, String application, String packageName
     public void write(Path folder) throws IOException {
         for (Map.Entry<String, String> file : files().entrySet()) {
             Path path = folder.resolve(file.getKey());
-            Files.createDirectories(path.toAbsolutePath().getParent());
+            Directories.create(path.toAbsolutePath().getParent());
             Files.writeString(path, file.getValue(), StandardOpenOption.CREATE_NEW);
             // Executable for everyone, since a service usually runs as another user. The umask decides who can read it.
             if (file.getKey().equals("dsfm") && !path.toFile().setExecutable(true, false)) {

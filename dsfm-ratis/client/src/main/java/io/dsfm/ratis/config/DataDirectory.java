@@ -71,7 +71,7 @@ public final class DataDirectory implements AutoCloseable {
         FileChannel lock = null;
         boolean opened = false;
         try {
-            Files.createDirectories(path);
+            Directories.create(path);
             lock = lock(config);
             claim(config, identity(config, specificationVersion));
             opened = true;

@@ -48,7 +48,7 @@ public final class RestoredDirectory implements AutoCloseable {
         FileChannel lock = null;
         boolean isBegun = false;
         try {
-            Files.createDirectories(path);
+            Directories.create(path);
             lock = DataDirectory.lock(config);
             if (Files.exists(path.resolve(DataIdentity.FILE))) {
                 throw DataDirectory.refused(

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cluster;
 
+import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.NodeConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +44,7 @@ public final class Certificates {
     public static Certificates in(Path directory) {
         Certificates made = new Certificates(directory);
         try {
-            Files.createDirectories(directory);
+            Directories.create(directory);
             made.keytool(List.of(
                     "-alias",
                     AUTHORITY,

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.warmup;
 
 import io.dsfm.ratis.cluster.NodeCommandLine;
+import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.DurationText;
 import io.dsfm.ratis.config.FileTree;
@@ -163,7 +164,7 @@ public final class ClassArchive {
     private FileChannel openLock() throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         try {
-            Files.createDirectories(directory);
+            Directories.create(directory);
             return FileChannel.open(beside(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (AccessDeniedException e) {
             throw new IOException("no permission for " + e.getFile() + "; set DSFM_CACHE to another directory", e);
