@@ -2,7 +2,6 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.StoppedDirectory;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.backup.RecoverableData;
@@ -10,6 +9,7 @@ import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code dsfm force-recovery}: lets a crashed node vote without hearing from a node that will never return. */
@@ -29,12 +29,15 @@ final class ForceRecoveryCommand extends DsfmCommand {
             description = "The configuration of the stopped node.")
     private Path configFile;
 
+    @Mixin
+    private ConfigOverrides overrides;
+
     @Option(names = "--accept-loss", description = "Accept that results which only a lost node holds are gone.")
     private boolean acceptsLoss;
 
     @Override
     public Integer call() throws Exception {
-        NodeConfig config = NodeConfigReader.read(configFile);
+        NodeConfig config = overrides.read(configFile);
         Path directory = config.dataDirectory();
         StoppedDirectory held = RecoverCommand.hold(directory);
         try (held) {

@@ -22,6 +22,20 @@ final class BuiltInCommandsTest {
         assertThat(program("status").getSubcommands()).hasSize(1);
     }
 
+    @Test
+    void everyCommandThatReadsAConfigurationTakesOverrides() {
+        program().getSubcommands().values().forEach(BuiltInCommandsTest::requireOverrides);
+    }
+
+    private static void requireOverrides(CommandLine command) {
+        if (command.getCommandSpec().findOption("--config") != null) {
+            assertThat(command.getCommandSpec().findOption("--set"))
+                    .as(command.getCommandName())
+                    .isNotNull();
+        }
+        command.getSubcommands().values().forEach(BuiltInCommandsTest::requireOverrides);
+    }
+
     private static CommandLine program(String... arguments) {
         return Dsfm.commandLine(Map.of(), InputStream.nullInputStream(), arguments);
     }
