@@ -127,6 +127,17 @@ final class GroupOptions {
         return new NodeAddress(own.node(), own.self().clientAddress());
     }
 
+    /** Like {@link #self}, but keeps the node's other routes, because the command may run on another machine. */
+    @Nullable
+    String nodeName() throws ConfigException {
+        NodeConfig own = overrides.readIfGiven(configFile);
+        if (own == null) {
+            return null;
+        }
+        connector().prefer(own.self().clientAddress(), localAddress(own));
+        return own.node();
+    }
+
     /** The listen address does not depend on DNS or on a port mapping. */
     private static HostPort localAddress(NodeConfig own) {
         HostPort listening = own.listening().clientAddress();

@@ -69,11 +69,11 @@ final class SafeToStopCommand extends GroupCommand {
         if (named != null) {
             return named;
         }
-        NodeAddress self = group.self();
+        String self = group.nodeName();
         if (self == null) {
             throw usageError("name the node to stop, or give its configuration with --config FILE");
         }
-        return self.node();
+        return self;
     }
 
     /** Announces the stop and judges again. A node that is down, or too old for announcements, needs no second look. */

@@ -42,6 +42,11 @@ public final class NodeConnector {
         routes.learn(node, clientAddress, external);
     }
 
+    /** Tries {@code local} before the other routes to the member with this client address. */
+    public void prefer(HostPort clientAddress, HostPort local) {
+        routes.alias(clientAddress, local);
+    }
+
     /** Reaches the member with this client address only at {@code local}, such as its listen address on this machine. */
     public void pin(HostPort clientAddress, HostPort local) {
         routes.pin(clientAddress, local);
