@@ -22,8 +22,10 @@ public final class DigestSchedule {
 
     /** A digest is slow if it takes this long twice in a row. Once may be a GC pause. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** An unexpectedly long digest is repeated at once, because the next periodic one may be far off. */
+    private static final long REPEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A digest that takes this long is slow even the first time. */
-    private static final long VERY_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long VERY_SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int CHANGES_MAX = 4_096;
 
@@ -79,6 +81,8 @@ public final class DigestSchedule {
                 long endNanos = nanoClock.getAsLong();
                 if (record(costs.get(ordinal), endNanos - startNanos, endNanos)) {
                     listener.onSlow(ordinal, endNanos - startNanos);
+                } else if (endNanos - startNanos >= REPEAT_NANOS) {
+                    return measure(digest); // at most once: the second one is either quick or counts as slow
                 }
                 return value;
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.StateDigests;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +79,17 @@ final class DigestScheduleTest {
         digest(instance, 0);
 
         assertThat(instance.isDue(20_000_000)).isTrue();
+    }
+
+    @Test
+    void aLongPauseDuringACheapDigestIsNotSlow() {
+        DigestSchedule schedule = schedule(1);
+        Iterator<Long> costs = List.of(134 * MILLI, 0L).iterator();
+
+        schedule.of(0).measure(() -> nowNanos += costs.next());
+
+        assertThat(schedule.isSlow(0)).isFalse();
+        assertThat(warned).isEmpty();
     }
 
     @Test
