@@ -58,7 +58,7 @@ final class ActivateCommand extends GroupCommand {
         }
         Status leader = GroupLeader.status(group);
         List<NodeAddress> members = GroupLeader.members(leader);
-        Set<String> reachable = NodeRequests.ask(members, group, NodeClient::status).stream()
+        Set<String> reachable = NodeRequests.ask(members, group, NodeClient::glance).stream()
                 .filter(answer -> answer.value() != null)
                 .map(answer -> answer.address().node())
                 .collect(Collectors.toSet());

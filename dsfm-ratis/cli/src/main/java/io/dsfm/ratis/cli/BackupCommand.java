@@ -100,7 +100,7 @@ final class BackupCommand extends GroupCommand {
         BackupSource source;
         try {
             source = BackupSource.of(
-                    GroupLeader.await(group, members, NodeRequests.ask(members, group, NodeClient::status)), named);
+                    GroupLeader.await(group, members, NodeRequests.ask(members, group, NodeClient::glance)), named);
         } catch (CommandException e) {
             if (named == null) {
                 throw e;

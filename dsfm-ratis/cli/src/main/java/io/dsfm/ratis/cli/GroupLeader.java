@@ -50,7 +50,7 @@ final class GroupLeader {
                 throw new CommandException(ExitCode.UNREACHABLE, "the group has no leader: nodes=" + members);
             }
             Thread.sleep(PAUSE_MILLIS);
-            states = NodeRequests.ask(members, group, NodeClient::status);
+            states = NodeRequests.ask(members, group, NodeClient::glance);
         }
         // A stale node with another group id cannot lead, and need not block the command.
         GroupIds.requireOne(states.stream()
@@ -62,7 +62,8 @@ final class GroupLeader {
 
     /** Returns the leader and its status, waiting out an election if necessary. */
     static NodeAnswer<Status> await(GroupOptions group) throws Exception {
-        List<NodeAnswer<Status>> states = NodeRequests.statusOfAll(NodeRequests.members(group), group);
+        List<NodeAnswer<Status>> states =
+                NodeRequests.glanceAtAll(NodeRequests.members(group), group, group.deadline());
         List<NodeAddress> members = states.stream().map(NodeAnswer::address).toList();
         return find(await(group, members, states)).orElseThrow();
     }

@@ -23,7 +23,7 @@ final class MemberListCommand extends GroupCommand {
     public Integer call() throws Exception {
         Status leader = GroupLeader.status(group);
         List<NodeAddress> nodes = GroupLeader.members(leader);
-        List<NodeAnswer<Status>> answers = NodeRequests.ask(nodes, group, NodeClient::status);
+        List<NodeAnswer<Status>> answers = NodeRequests.ask(nodes, group, NodeClient::glance);
         TextTable table = new TextTable("NODE", "VOTE", "RAFT-ADDRESS", "CLIENT-ADDRESS", "ROLE", ">BEHIND");
         for (int i = 0; i < nodes.size(); i++) {
             add(table, leader.getMembers(i), answers.get(i).value(), leader.getReleasedSequence());

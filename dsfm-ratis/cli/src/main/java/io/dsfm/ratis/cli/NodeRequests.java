@@ -186,7 +186,9 @@ final class NodeRequests {
         List<NodeAddress> members = members(group);
         return members.stream().anyMatch(member -> member.node().equals(node))
                 ? members
-                : statusOfAll(members, group).stream().map(NodeAnswer::address).toList();
+                : glanceAtAll(members, group, group.deadline()).stream()
+                        .map(NodeAnswer::address)
+                        .toList();
     }
 
     /** Returns the member with this id, or fails with a usage error. */
@@ -204,7 +206,7 @@ final class NodeRequests {
             List<NodeAnswer<Status>> before = List.of();
             while (true) {
                 // Take the first answer, so that a hung node does not use up the whole deadline.
-                List<NodeAnswer<Status>> answers = ask(group.nodes(), group, group.left(), NodeClient::status, true);
+                List<NodeAnswer<Status>> answers = ask(group.nodes(), group, group.left(), NodeClient::glance, true);
                 Status first = answers.get(0).value();
                 if (first != null) {
                     return first.getApplication();

@@ -17,7 +17,7 @@ final class TransferCommand extends GroupCommand {
     public Integer call() throws Exception {
         List<NodeAddress> members = NodeRequests.membersWith(group, node);
         NodeAddress target = NodeRequests.member(members, node);
-        List<NodeAnswer<Status>> states = NodeRequests.ask(members, group, NodeClient::status);
+        List<NodeAnswer<Status>> states = NodeRequests.ask(members, group, NodeClient::glance);
         NodeAddress leader = awaitLeader(members, states);
         if (leader.node().equals(target.node())) {
             print(node + " is already the leader");
@@ -27,7 +27,7 @@ final class TransferCommand extends GroupCommand {
             NodeAnswer<Boolean> answer = NodeRequests.ask(
                     leader, group, client -> client.transfer(node).thenApply(done -> true));
             if (answer.value() == null) {
-                states = NodeRequests.ask(members, group, NodeClient::status);
+                states = NodeRequests.ask(members, group, NodeClient::glance);
             }
             if (answer.value() != null || isLeading(target, states)) {
                 print(node + " is now the leader, replacing " + leader.node());
