@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
  * Spaces a node's periodic state digests by their measured cost, so that they take at most 1% of each instance's time.
  *
  * <p>Digests can be compared only at the same sequence. The first instance to reach a sequence therefore decides for
- * all, and skips it unless every instance can afford it. A single instance has nothing to be compared with, so it takes
- * no periodic digests while they are slow.
+ * all, and skips it unless every instance can afford it. Results would wait for a single instance, so it takes no
+ * periodic digests while they are slow.
  *
  * <p>Threading: any thread.
  */
