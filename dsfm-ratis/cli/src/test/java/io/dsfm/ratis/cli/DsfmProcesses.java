@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.host.JvmFlags;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -50,7 +51,8 @@ final class DsfmProcesses implements AutoCloseable {
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "-cp",
-                folder.resolve("services") + File.pathSeparator + System.getProperty("java.class.path")));
+                JvmFlags.classPathForArchive() + File.pathSeparator + folder.resolve("services")));
+        command.addAll(archiveFlags());
         command.addAll(flags);
         command.add(Dsfm.class.getName());
         command.addAll(List.of(arguments));
@@ -60,6 +62,13 @@ final class DsfmProcesses implements AutoCloseable {
                 .start();
         processes.add(process);
         return process;
+    }
+
+    /** The flags for the build's CDS archive, if any. The processes must only read it, so they are not told its name. */
+    static List<String> archiveFlags() {
+        return JvmFlags.archive(List.of()).stream()
+                .filter(flag -> !flag.startsWith("-D"))
+                .toList();
     }
 
     /** Runs one to its end, which must be a good one; gives what it has printed. */

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.host.JvmFlags;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -218,12 +219,13 @@ final class MemberCommandIT {
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "-cp",
-                folder.resolve("services") + File.pathSeparator + System.getProperty("java.class.path"),
+                JvmFlags.classPathForArchive() + File.pathSeparator + folder.resolve("services"),
                 Dsfm.class.getName(),
                 "node",
                 "--no-warm-up",
                 "--config",
                 config.toString()));
+        command.addAll(1, DsfmProcesses.archiveFlags());
         command.addAll(List.of(options));
         Process process = new ProcessBuilder(command)
                 .redirectError(folder.resolve("errors-" + id).toFile())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.ratis.cli.Tutorial.Command;
+import io.dsfm.ratis.host.JvmFlags;
 import io.dsfm.ratis.template.Sample;
 import io.dsfm.ratis.template.SampleFolder;
 import java.io.File;
@@ -111,7 +112,13 @@ final class Terminal implements AutoCloseable {
     /** The program as it is installed: the launcher and its jars; and a Maven that does what the tutorial needs. */
     private Path prepareHome() throws IOException {
         Path home = Files.createDirectories(directory.resolve("dsfm"));
-        Files.copy(LAUNCHER, home.resolve("dsfm"));
+        Path launcher = Files.copy(LAUNCHER, home.resolve("dsfm"));
+        // The build's CDS archive applies only to the jars in their original order.
+        String jars = String.join(File.pathSeparator, JvmFlags.jars().toList());
+        Files.writeString(
+                launcher,
+                Files.readString(launcher)
+                        .replace("class_path=\"$lib/*\"", "class_path='" + jars + "':$lib/unpackaged.jar"));
         Path lib = Files.createDirectories(home.resolve("lib"));
         List<String> folders = new ArrayList<>();
         for (String entry : classPath().split(File.pathSeparator, -1)) {
@@ -149,7 +156,9 @@ final class Terminal implements AutoCloseable {
                 .append(System.getProperty("java.home"))
                 .append("'\n");
         script.append("export DSFM_CLASSPATH= DSFM_CACHE=off\n");
-        script.append("export DSFM_JAVA_OPTS='").append(CHEAP).append("'\n");
+        script.append("export DSFM_JAVA_OPTS='")
+                .append(CHEAP + " " + String.join(" ", DsfmProcesses.archiveFlags()))
+                .append("'\n");
         String ports = changePorts();
         for (int i = 0; i < commands.size(); i++) {
             String line = commands.get(i).line();
