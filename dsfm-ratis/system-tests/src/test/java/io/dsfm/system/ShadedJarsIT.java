@@ -31,7 +31,12 @@ final class ShadedJarsIT {
                     System.out.println(io.dsfm.ratis.proto.Status.newBuilder().setTerm(7).build().toString());
                     var options = ClientOptions.builder(arguments[0]).deadline(java.time.Duration.ofMillis(300)).build();
                     try (GroupClient client = GroupClient.connect(options)) {
-                        System.out.println(client.submit(new byte[1]).handle((result, failure) -> failure).get());
+                        String outcome = "lastFailure=none";
+                        // A cold JVM may reach the deadline before its first connection attempt ends.
+                        for (int i = 0; i < 100 && outcome.contains("lastFailure=none"); i++) {
+                            outcome = client.submit(new byte[1]).handle((result, failure) -> "" + failure).get();
+                        }
+                        System.out.println(outcome);
                     }
                 }
             }
