@@ -18,6 +18,8 @@
 
     <properties>
         <maven.deploy.skip>true</maven.deploy.skip>
+        <!-- The deployment tests mostly wait for probes and name servers. -->
+        <it.forks>2</it.forks>
         <lib.directory>${project.build.directory}/lib</lib.directory>
         <!-- Only `dsfm demo` and `dsfm bench` load these. -->
         <lab.artifacts>dsfm-bench,dsfm-demo,ratis-grpc,ratis-netty</lab.artifacts>

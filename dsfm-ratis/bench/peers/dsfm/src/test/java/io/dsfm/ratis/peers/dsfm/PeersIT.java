@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three short DSFM setups through the peer benchmark, and checks the verdicts. It asserts nothing about speed. */
@@ -41,6 +42,10 @@ final class PeersIT {
     }
 
     @Test
+    @EnabledIfSystemProperty(
+            named = "dsfm.operations",
+            matches = "true",
+            disabledReason = "takes minutes; use -Ddsfm.operations=true")
     void dsfmGoesThroughTheOperationsScenario() throws Exception {
         Path results = directory.resolve("results.jsonl");
 
