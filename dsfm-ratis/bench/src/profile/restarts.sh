@@ -25,7 +25,7 @@ echo "Ballast\$Provider" >"$scratch/classes/META-INF/services/io.dsfm.statemachi
 "${bin}javac" -Xlint:all,-processing,-path,-classfile -Werror -d "$scratch/classes" -cp "$class_path" "$here"/*.java
 
 # The nodes inherit these flags, so they use the same compiler and collector as `dsfm node`.
-node_flags=(-XX:TieredStopAtLevel=4 -XX:+UseG1GC -XX:GCTimeRatio=99 -Dio.netty.leakDetection.level=disabled)
+node_flags=(-XX:TieredStopAtLevel=4 -XX:+UseG1GC -XX:MaxNewSize=32m -XX:MaxTenuringThreshold=1 -Dio.netty.leakDetection.level=disabled)
 if (($(nproc) <= 4)); then
     node_flags+=(-XX:InlineSmallCode=500 -XX:FreqInlineSize=100)
 fi

@@ -217,8 +217,11 @@ final class LauncherTest {
     @Test
     void leavesTheChoiceOfACollectorToTheUser() throws Exception {
         assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Xmx2g -XX:+UseSerialGC"), "node").out)
-                .contains("<-XX:GCTimeRatio=99>", "<-XX:+UseSerialGC>")
-                .doesNotContain("G1GC");
+                .contains("<-XX:+UseSerialGC>")
+                .doesNotContain("G1GC", "MaxNewSize");
+        assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-XX:MaxGCPauseMillis=50"), "node").out)
+                .contains("<-XX:+UseG1GC>")
+                .doesNotContain("MaxNewSize");
         assertThat(dsfm(Map.of("JDK_JAVA_OPTIONS", "-XX:+UseZGC"), "replay").out)
                 .doesNotContain("G1GC");
         assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-XX:+UseStringDeduplication -Dx=GC"), "node").out)
@@ -247,7 +250,7 @@ final class LauncherTest {
     void choosesOptionsByCommandAndVersion() throws Exception {
         String node = dsfm(Map.of("DSFM_JAVA_OPTS", "-Xmx2g  -Dx=y"), "node").out;
         assertThat(node)
-                .contains("<-XX:+UseG1GC><-XX:GCTimeRatio=99>")
+                .contains("<-XX:+UseG1GC>", "<-XX:MaxNewSize=32m>")
                 .contains("<-Xmx2g><-Dx=y><-cp>")
                 .contains("<-Ddsfm.home=" + home + ">")
                 .contains("<--add-opens><java.base/sun.nio.ch=ALL-UNNAMED>")
