@@ -134,7 +134,7 @@ main_jar() {
 configure_dsfm() {
     local lib=$root/dsfm-ratis/package/target/lib
     class_path="$lib/*:$lib/lab/*:$here/core/target/classes:$here/dsfm/target/classes"
-    client_flags=("-Dbench.launcher=$root/dsfm" -Ddsfm.log.level=OFF)
+    client_flags=("-Dbench.launcher=$root/dsfm" -Ddsfm.log.level=OFF --enable-native-access=ALL-UNNAMED)
     server_flags=()
     JAVA_HOME=$("$java" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
     DSFM_CLASSPATH=$(main_jar "$here"/core/target/*.jar):$(main_jar "$here"/dsfm/target/*.jar):$(main_jar "$lib"/lab/dsfm-demo-*.jar)

@@ -194,7 +194,7 @@ public final class PeerBench {
     private void measureFailovers(ServerCluster servers, ClusterClient client, Sender sender) throws Exception {
         try (FailoverLoad load = FailoverLoad.start(sender, FAILOVER_RATE, Integer.MAX_VALUE)) {
             for (int kills = Integer.getInteger("bench.kills", isQuick ? 1 : 5); kills > 0; kills--) {
-                TimeUnit.MILLISECONDS.sleep(1_500);
+                TimeUnit.MILLISECONDS.sleep(isQuick ? 1_500 : 5_000); // a restarted server may still be warming up
                 measureFailover(servers, servers.cluster().nodes().get(awaitLeader(client)), load);
             }
             TimeUnit.MILLISECONDS.sleep(500);
