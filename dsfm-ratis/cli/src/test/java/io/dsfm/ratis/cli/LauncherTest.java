@@ -279,7 +279,7 @@ final class LauncherTest {
             assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Dx=y"), "demo").out)
                     .contains("<-XX:+UseG1GC>" + (isFew ? "<-XX:TieredStopAtLevel=1>" : "") + "<-Dx=y><-cp>");
             assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Dx=y"), "node").out)
-                    .contains((isFew ? "<-XX:InlineSmallCode=500><-XX:FreqInlineSize=100>" : "CoredumpOnCrash>")
+                    .contains((isFew ? "<-XX:InlineSmallCode=500><-XX:FreqInlineSize=100>" : "TenuringThreshold=1>")
                             + "<-Dx=y><-cp>");
             assertThat(dsfm(Map.of(), "prepare").out.contains("<-XX:InlineSmallCode=500>"))
                     .as("the training compiles as nodes do")
