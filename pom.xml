@@ -33,6 +33,7 @@
     <modules>
         <module>dsfm-statemachine-api</module>
         <module>dsfm-ratis/client</module>
+        <module>dsfm-ratis/service</module>
         <module>dsfm-ratis/node</module>
         <module>dsfm-ratis/cli</module>
         <module>dsfm-ratis/shaded</module>
@@ -170,6 +171,11 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-service</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-ratis</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -274,6 +280,11 @@
             <dependency>
                 <groupId>com.google.protobuf</groupId>
                 <artifactId>protobuf-java</artifactId>
+                <version>${protobuf.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.google.protobuf</groupId>
+                <artifactId>protobuf-java-util</artifactId>
                 <version>${protobuf.version}</version>
             </dependency>
             <dependency>

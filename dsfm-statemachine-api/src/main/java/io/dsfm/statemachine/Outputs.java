@@ -57,4 +57,13 @@ public interface Outputs {
      * @param timerId the timer's id; an unknown id is ignored
      */
     void cancelTimer(long timerId);
+
+    /**
+     * Marks this output as a fallback: the state machine has hit a bug, has undone the input, and replies with an error.
+     * DSFM logs and counts the failure. If another instance executes the input without failing, that instance's output
+     * is released, and this instance is quarantined as if it had thrown.
+     *
+     * <p>A fallback is compared like any output, so it must not depend on the exception.
+     */
+    default void markFailed(Throwable cause) {}
 }

@@ -20,6 +20,9 @@ import java.nio.ByteBuffer;
  * {@link #execute}, {@link #onTimer} or {@link #digest} throws, DSFM quarantines the instance and does not call it
  * again. If {@link #query} throws, only that query fails. If {@link #writeSnapshot} throws, only that snapshot fails.
  *
+ * <p>An instance that holds files or native memory should implement {@link AutoCloseable}. DSFM closes an instance that
+ * it no longer needs, unless the instance hangs or the process exits. A {@linkplain Freezable frozen view} may outlive it.
+ *
  * <p>A minimal counter:
  *
  * <pre>{@code

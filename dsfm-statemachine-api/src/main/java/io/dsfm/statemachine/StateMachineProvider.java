@@ -68,6 +68,18 @@ public interface StateMachineProvider {
         return VersionDifference.Intent.UNINTENDED;
     }
 
+    /**
+     * Like {@link #intentOf(VersionDifference)}, given the other version's {@link #schema}. DSFM calls this method.
+     */
+    default VersionDifference.Intent intentOf(VersionDifference difference, byte[] earlierSchema) {
+        return intentOf(difference);
+    }
+
+    /** Describes the application's messages to its other versions, in a format of its choice. Empty by default. */
+    default byte[] schema() {
+        return new byte[0];
+    }
+
     /** Creates an instance in the initial state, which must be the same for every variant and every call. */
     StateMachine create();
 

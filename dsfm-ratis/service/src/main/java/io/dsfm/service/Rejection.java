@@ -1,0 +1,30 @@
+package io.dsfm.service;
+
+import java.util.Objects;
+
+/**
+ * Rejects a call. When a handler throws it, the call's writes, events and timers are undone. The caller gets the same
+ * code and message.
+ */
+public final class Rejection extends RuntimeException {
+
+    private static final long serialVersionUID = 1;
+
+    private final Code code;
+
+    /** Creates a rejection. The message is part of the output, so it must be deterministic. */
+    public Rejection(Code code, String message) {
+        super(Objects.requireNonNull(message, "message"), null, false, false);
+        this.code = Objects.requireNonNull(code, "code");
+    }
+
+    /** Why the call was rejected. */
+    public Code code() {
+        return code;
+    }
+
+    @Override
+    public String toString() {
+        return code + ": " + getMessage();
+    }
+}

@@ -1,0 +1,42 @@
+package io.dsfm.statemachine;
+
+import java.io.IOException;
+
+/**
+ * An optional capability of a {@link StateMachine}: passing its state to another version in the same JVM, without a
+ * snapshot. The two builds have different class loaders, so they can share only JDK types.
+ *
+ * <p>Threading: DSFM owns both machines during each call.
+ */
+public interface Transferable {
+
+    /** What it takes to continue with another machine's state. */
+    enum Takeover {
+        /** The state must be converted from a snapshot. */
+        UNSUPPORTED,
+        /** The time does not depend on the size of the state. */
+        INSTANT,
+        /** Application code runs, so DSFM first times the takeover on a copy of the state. */
+        MIGRATION
+    }
+
+    /** Returns a reference to the current state, which is valid until the next call of this machine. Changes nothing. */
+    Object state();
+
+    /**
+     * Checks another machine's state, and changes neither machine.
+     *
+     * @param version the specification version that the other machine runs
+     * @throws IOException if this version must refuse the state, even as a snapshot
+     */
+    Takeover plan(int version, Object state) throws IOException;
+
+    /**
+     * Continues with another machine's state, for which {@link #plan} did not return {@link Takeover#UNSUPPORTED}. The
+     * result must equal that of {@link StateMachine#restoreSnapshot(int, java.io.InputStream)}.
+     *
+     * <p>The other machine must keep behaving as if nothing had happened, even if this method throws. DSFM uses it again
+     * only if the activation is refused or rolled back, so its next call may be slow.
+     */
+    void takeOver(int version, Object state) throws IOException;
+}
