@@ -9,7 +9,8 @@ import java.util.List;
 public interface VariantSource {
 
     /**
-     * Returns the variants, possibly none.
+     * Returns the variants, possibly none. The first variant of an application is the default where a jar is named
+     * without a variant.
      *
      * @param loader the class loader in which DSFM is looking for variants
      * @throws IllegalArgumentException if a variant is invalid; DSFM then prints the message and does not start

@@ -55,6 +55,11 @@ public final class ApplicationClassPath {
         return jars == null ? Stream.empty() : Stream.of(jars).sorted();
     }
 
+    /** Returns the jars and directories, with wildcards expanded. */
+    public List<Path> entries() {
+        return entries;
+    }
+
     /** Returns the JVM options that give a child process the same application, whatever its working directory. */
     public List<String> jvmOptions() {
         String joined = entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));

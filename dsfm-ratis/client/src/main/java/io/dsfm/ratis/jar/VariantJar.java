@@ -25,10 +25,12 @@ public final class VariantJar implements StateMachineProvider {
 
     private final StateMachineProvider provider;
     private final ContextLoader contextLoader;
+    private final boolean isFromSource;
 
-    VariantJar(StateMachineProvider provider, ContextLoader contextLoader) {
+    VariantJar(StateMachineProvider provider, ContextLoader contextLoader, boolean isFromSource) {
         this.provider = provider;
         this.contextLoader = contextLoader;
+        this.isFromSource = isFromSource;
     }
 
     /**
@@ -36,7 +38,8 @@ public final class VariantJar implements StateMachineProvider {
      *
      * @param path a jar, whose manifest class path is honored, or a class directory
      * @param application the application name
-     * @param variant the variant name; empty if the jar has only one variant of the application
+     * @param variant the variant name; empty for the jar's only variant of the application, or for the first if all come
+     *     from a {@link io.dsfm.statemachine.VariantSource}
      * @throws IOException if the variant cannot be loaded
      */
     public static StateMachineProvider open(Path path, String application, String variant) throws IOException {
@@ -46,7 +49,7 @@ public final class VariantJar implements StateMachineProvider {
         boolean isFound = false;
         try {
             List<String> all = new ArrayList<>();
-            StateMachineProvider found = contextLoader.call(() -> find(loader, application, variant, all));
+            VariantJar found = contextLoader.call(() -> find(loader, application, variant, all));
             if (found == null) {
                 throw new IOException("the jar does not have "
                         + (variant.isEmpty() ? "a single variant" : "variant '" + variant + "'") + " of application '"
@@ -54,7 +57,9 @@ public final class VariantJar implements StateMachineProvider {
                         + (all.isEmpty() ? "no provider in META-INF/services" : String.join(", ", all)));
             }
             isFound = true;
-            return new VariantJar(found, contextLoader);
+            return found;
+        } catch (VariantSources.InvalidVariantError e) {
+            throw new IOException("the jar has an invalid variant: jar=" + path + ", " + e.getMessage(), e);
         } catch (ServiceConfigurationError | LinkageError e) {
             throw new IOException(
                     "a provider in the jar cannot be loaded; the jar must include all dependencies except the DSFM API and SLF4J: jar="
@@ -78,17 +83,25 @@ public final class VariantJar implements StateMachineProvider {
         }
     }
 
-    private static @Nullable StateMachineProvider find(
-            ClassLoader loader, String application, String variant, List<String> all) {
-        List<StateMachineProvider> found = new ArrayList<>();
+    private static @Nullable VariantJar find(ClassLoader loader, String application, String variant, List<String> all) {
+        List<VariantJar> found = new ArrayList<>();
         for (StateMachineProvider each : ServiceLoader.load(StateMachineProvider.class, loader)) {
-            if (each.application().equals(application)
-                    && (variant.isEmpty() || each.variant().equals(variant))) {
-                found.add(each);
-            }
-            all.add(each.application() + "/" + each.variant());
+            found.add(new VariantJar(each, new ContextLoader(loader), false));
+        }
+        for (StateMachineProvider each : VariantSources.variants(loader)) {
+            found.add(new VariantJar(each, new ContextLoader(loader), true));
+        }
+        found.forEach(each -> all.add(Variants.nameOf(each)));
+        found.removeIf(each -> !each.application().equals(application)
+                || !(variant.isEmpty() || each.variant().equals(variant)));
+        if (variant.isEmpty() && !found.isEmpty() && found.get(0).isFromSource) {
+            return found.get(0);
         }
         return found.size() == 1 ? found.get(0) : null;
+    }
+
+    boolean isFromSource() {
+        return isFromSource;
     }
 
     Class<?> providerClass() {

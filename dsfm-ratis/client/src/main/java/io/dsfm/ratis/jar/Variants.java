@@ -1,9 +1,14 @@
 package io.dsfm.ratis.jar;
 
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.VariantSource;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 
 /** Finds the variants that are installed. */
 public final class Variants {
@@ -11,9 +16,10 @@ public final class Variants {
     private Variants() {}
 
     /**
-     * Returns the providers on the application's class path, then those on this program's.
+     * Returns the providers on the application's class path, then those on this program's, and then the variants
+     * that their {@link VariantSource}s supply. If both class paths have the same variant, the application's wins.
      *
-     * @throws java.util.ServiceConfigurationError if a provider cannot be loaded
+     * @throws java.util.ServiceConfigurationError if a provider cannot be loaded, or a source rejects a variant
      */
     public static List<StateMachineProvider> all() {
         return all(ApplicationClassPath.ofProcess());
@@ -21,11 +27,38 @@ public final class Variants {
 
     static List<StateMachineProvider> all(ApplicationClassPath application) {
         ClassLoader own = application.loader().orElse(null);
-        return application.services(StateMachineProvider.class).stream()
-                .map(provider -> own != null && own.equals(provider.getClass().getClassLoader())
-                        ? new VariantJar(provider, new ContextLoader(own))
-                        : provider)
-                .toList();
+        List<StateMachineProvider> all = new ArrayList<>();
+        for (StateMachineProvider provider : application.services(StateMachineProvider.class)) {
+            all.add(
+                    own != null && own.equals(provider.getClass().getClassLoader())
+                            ? new VariantJar(provider, new ContextLoader(own), false)
+                            : provider);
+        }
+        Set<String> ofApplication = new HashSet<>();
+        if (own != null) {
+            for (StateMachineProvider provider : VariantSources.variants(own)) {
+                all.add(new VariantJar(provider, new ContextLoader(own), true));
+                ofApplication.add(nameOf(provider));
+            }
+        }
+        ClassLoader program = Objects.requireNonNullElse(
+                Thread.currentThread().getContextClassLoader(), ClassLoader.getSystemClassLoader());
+        VariantSources.variants(program).stream()
+                .filter(provider -> !ofApplication.contains(nameOf(provider)))
+                .forEach(all::add);
+        return List.copyOf(all);
+    }
+
+    static String nameOf(StateMachineProvider provider) {
+        return provider.application() + "/" + provider.variant();
+    }
+
+    /**
+     * Whether a {@link VariantSource} in a jar or on the application's class path supplied the provider. Its {@linkplain
+     * #classOf class} then belongs to a library, and says nothing about where the application's code is.
+     */
+    public static boolean isFromSource(StateMachineProvider provider) {
+        return provider instanceof VariantJar wrapper && wrapper.isFromSource();
     }
 
     /** Returns the class that the application wrote for a provider. */

@@ -22,9 +22,10 @@ public final class StateMachineCatalog {
 
     /**
      * Creates a catalog of all providers that {@link java.util.ServiceLoader} finds on the class path,
-     * including {@code DSFM_CLASSPATH} if the launcher started this program.
+     * including {@code DSFM_CLASSPATH} if the launcher started this program. Includes the variants of every
+     * {@link io.dsfm.statemachine.VariantSource}, such as services.
      *
-     * @throws NodeStartException if a registered provider cannot be loaded
+     * @throws NodeStartException if a registered provider cannot be loaded, or a service is invalid
      */
     public static StateMachineCatalog load() throws NodeStartException {
         try {

@@ -7,6 +7,7 @@ import com.google.protobuf.StringValue;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.jar.ApplicationClassPath;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.proto.VersionComparison;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -61,6 +62,10 @@ final class FindingsFile {
         MessageDigest digest = sha256();
         if (jar != null) {
             add(digest, jar);
+        } else if (Variants.isFromSource(provider)) {
+            for (Path entry : ApplicationClassPath.ofProcess().entries()) {
+                add(digest, entry);
+            }
         } else {
             addOrigin(digest, provider);
         }
