@@ -1,0 +1,62 @@
+package io.dsfm.service;
+
+import com.google.protobuf.Message;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+
+/**
+ * What a command or timer handler can use besides its tables. Every value is the same on every node. Events, timers and
+ * ids are part of the call's transaction, and are undone with it.
+ *
+ * <p>Threading: usable only during the call, and only on its thread. Any other use throws {@link IllegalStateException}.
+ */
+public interface Context {
+
+    /** The log time: the leader's clock when it received the input. It never decreases, and is constant during a call. */
+    Instant now();
+
+    /** The positive id of the caller's session, or 0 in a timer handler. */
+    long clientId();
+
+    /** The input's sequence. All inputs of a group, including timers and rejected calls, are numbered 1, 2, 3 and so on. */
+    long sequence();
+
+    /** Returns the service's next id: 1, 2, 3 and so on. A call that is undone uses up no ids. */
+    long nextId();
+
+    /**
+     * Returns this call's random numbers, which are the same on every JDK. They are derived from the sequence and the log
+     * time, so they are predictable: do not use them for secrets.
+     */
+    RandomGenerator random();
+
+    /**
+     * Returns the logger of the service class, or a silent one while the input is replayed. Every instance on every node
+     * logs, and a rollback does not remove a line. Use events for side effects.
+     */
+    Logger log();
+
+    /**
+     * Publishes an event to the subscribers of the result stream.
+     *
+     * @param event a message from the service's .proto file, or from a file that it imports
+     */
+    void emit(Message event);
+
+    /**
+     * Schedules a call of the {@link OnTimer} handler for the message's type. The timer fires once, as an input of its
+     * own, at or after the deadline. It survives restarts, failovers and upgrades.
+     *
+     * @param deadline a log time; if it has passed, the timer fires soon
+     * @return the timer's id, which is positive and never reused
+     */
+    long schedule(Instant deadline, Message timer);
+
+    /** Like {@link #schedule(Instant, Message)}, with a deadline relative to {@link #now}. */
+    long schedule(Duration delay, Message timer);
+
+    /** Cancels a timer. Returns false if it has already fired or been cancelled, or never existed. */
+    boolean cancel(long timerId);
+}
