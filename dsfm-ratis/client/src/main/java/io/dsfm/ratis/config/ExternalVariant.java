@@ -33,6 +33,11 @@ record ExternalVariant(String variant, StateMachineProvider model) implements St
     }
 
     @Override
+    public byte[] schema() {
+        return model.schema();
+    }
+
+    @Override
     public StateMachine create() {
         throw new IllegalStateException("this variant runs only as an external command: variant=" + variant);
     }

@@ -5,14 +5,22 @@ import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.Transferable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Wraps a state machine from a jar, so that every call runs with the jar's context class loader. */
-class JarMachine implements StateMachine {
+/**
+ * Wraps a state machine from a jar, so that every call runs with the jar's context class loader.
+ *
+ * <p>This class has the methods of all capabilities. The empty subclasses declare the two that the core detects with
+ * {@code instanceof}. Any further capability gets an accessor like {@link #transferable}, and no subclass.
+ */
+@SuppressWarnings("try") // close() passes on whatever the application throws
+public class JarMachine implements StateMachine, AutoCloseable {
 
     private final StateMachine machine;
     final ContextLoader contextLoader;
@@ -23,31 +31,19 @@ class JarMachine implements StateMachine {
     }
 
     /** Wraps {@code machine}. The wrapper is {@link Revertible} and {@link Freezable} if the machine is. */
-    static StateMachine of(StateMachine machine, ContextLoader contextLoader) {
-        boolean isFreezable = machine instanceof Freezable;
-        if (machine instanceof Revertible revertible) {
-            return isFreezable
-                    ? new FreezableRevertibleJarMachine(machine, revertible, contextLoader)
-                    : new RevertibleJarMachine(machine, revertible, contextLoader);
+    static StateMachine of(StateMachine machine, ContextLoader loader) {
+        if (machine instanceof Revertible) {
+            return machine instanceof Freezable ? new WithBoth(machine, loader) : new WithRollback(machine, loader);
         }
-        return isFreezable ? new FreezableJarMachine(machine, contextLoader) : new JarMachine(machine, contextLoader);
+        return machine instanceof Freezable ? new WithViews(machine, loader) : new JarMachine(machine, loader);
     }
 
-    /** Freezes a machine that is {@link Freezable}. */
-    final Freezable.View freezeMachine() {
-        Freezable.View view =
-                Objects.requireNonNull(contextLoader.call(((Freezable) machine)::freeze), "freeze() returned null");
-        return new Freezable.View() {
-            @Override
-            public void writeSnapshot(OutputStream out) throws IOException {
-                contextLoader.run(() -> view.writeSnapshot(out));
-            }
-
-            @Override
-            public void release() {
-                contextLoader.run(view::release);
-            }
-        };
+    /** Returns the {@link Transferable} capability of any machine, wrapped or not, or null if it has none. */
+    public static @Nullable Transferable transferable(StateMachine any) {
+        if (any instanceof JarMachine wrapper && wrapper.machine instanceof Transferable own) {
+            return new JarTransferable(own, wrapper.contextLoader);
+        }
+        return any instanceof Transferable own ? own : null;
     }
 
     @Override
@@ -95,52 +91,78 @@ class JarMachine implements StateMachine {
         return machine.getClass().getName();
     }
 
-    private static final class FreezableJarMachine extends JarMachine implements Freezable {
-
-        FreezableJarMachine(StateMachine machine, ContextLoader contextLoader) {
-            super(machine, contextLoader);
-        }
-
-        @Override
-        public View freeze() {
-            return freezeMachine();
+    @Override
+    public void close() throws Exception {
+        if (machine instanceof AutoCloseable closeable) {
+            contextLoader.run(closeable::close);
         }
     }
 
-    private static final class FreezableRevertibleJarMachine extends RevertibleJarMachine implements Freezable {
+    /** See {@link Revertible#mark}. */
+    public final void mark(long point) {
+        contextLoader.run(() -> ((Revertible) machine).mark(point));
+    }
 
-        FreezableRevertibleJarMachine(StateMachine machine, Revertible revertible, ContextLoader contextLoader) {
-            super(machine, revertible, contextLoader);
-        }
+    /** See {@link Revertible#revertTo}. */
+    public final void revertTo(long point) {
+        contextLoader.run(() -> ((Revertible) machine).revertTo(point));
+    }
 
-        @Override
-        public View freeze() {
-            return freezeMachine();
+    /** See {@link Revertible#forgetBefore}. */
+    public final void forgetBefore(long point) {
+        contextLoader.run(() -> ((Revertible) machine).forgetBefore(point));
+    }
+
+    /** See {@link Freezable#freeze}. */
+    public final Freezable.View freeze() {
+        Freezable.View view =
+                Objects.requireNonNull(contextLoader.call(((Freezable) machine)::freeze), "freeze() returned null");
+        return new Freezable.View() {
+            @Override
+            public void writeSnapshot(OutputStream out) throws IOException {
+                contextLoader.run(() -> view.writeSnapshot(out));
+            }
+
+            @Override
+            public void release() {
+                contextLoader.run(view::release);
+            }
+        };
+    }
+
+    private static final class WithRollback extends JarMachine implements Revertible {
+        WithRollback(StateMachine machine, ContextLoader loader) {
+            super(machine, loader);
         }
     }
 
-    private static class RevertibleJarMachine extends JarMachine implements Revertible {
+    private static final class WithViews extends JarMachine implements Freezable {
+        WithViews(StateMachine machine, ContextLoader loader) {
+            super(machine, loader);
+        }
+    }
 
-        private final Revertible revertible;
+    private static final class WithBoth extends JarMachine implements Revertible, Freezable {
+        WithBoth(StateMachine machine, ContextLoader loader) {
+            super(machine, loader);
+        }
+    }
 
-        RevertibleJarMachine(StateMachine machine, Revertible revertible, ContextLoader contextLoader) {
-            super(machine, contextLoader);
-            this.revertible = revertible;
+    private record JarTransferable(Transferable machine, ContextLoader contextLoader) implements Transferable {
+
+        @Override
+        public Object state() {
+            return contextLoader.call(machine::state);
         }
 
         @Override
-        public void mark(long point) {
-            contextLoader.run(() -> revertible.mark(point));
+        public Takeover plan(int version, Object state) throws IOException {
+            return contextLoader.call(() -> machine.plan(version, state));
         }
 
         @Override
-        public void revertTo(long point) {
-            contextLoader.run(() -> revertible.revertTo(point));
-        }
-
-        @Override
-        public void forgetBefore(long point) {
-            contextLoader.run(() -> revertible.forgetBefore(point));
+        public void takeOver(int version, Object state) throws IOException {
+            contextLoader.run(() -> machine.takeOver(version, state));
         }
     }
 }

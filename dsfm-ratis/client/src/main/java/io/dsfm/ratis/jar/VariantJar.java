@@ -144,6 +144,16 @@ public final class VariantJar implements StateMachineProvider {
     }
 
     @Override
+    public VersionDifference.Intent intentOf(VersionDifference difference, byte[] earlierSchema) {
+        return contextLoader.call(() -> provider.intentOf(difference, earlierSchema));
+    }
+
+    @Override
+    public byte[] schema() {
+        return contextLoader.call(provider::schema);
+    }
+
+    @Override
     public StateMachine create() {
         return contextLoader.call(() -> JarMachine.of(provider.create(), contextLoader));
     }

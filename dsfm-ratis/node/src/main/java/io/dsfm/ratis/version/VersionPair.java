@@ -52,6 +52,7 @@ public final class VersionPair {
     /** Records a lost host process. Deferred until a new one runs, since the node may just be shutting down. */
     private @Nullable Runnable lastLoss;
 
+    private byte @Nullable [] earlierSchema;
     private volatile boolean isRestoring;
     private boolean isStale = true;
     private long retryNanos;
@@ -229,6 +230,13 @@ public final class VersionPair {
         restoreIfStale();
     }
 
+    private byte[] earlierSchema() {
+        if (earlierSchema == null) {
+            earlierSchema = versions.earlier().schema();
+        }
+        return earlierSchema;
+    }
+
     private void onDifference(Compared compared, Given earlier, Given given) {
         byte[] input = compared.input() == null ? new byte[0] : OutputParts.bytes(compared.input());
         VersionDifference difference = new VersionDifference(
@@ -236,7 +244,7 @@ public final class VersionPair {
         Intent intent;
         String failure = "";
         try {
-            intent = versions.later().intentOf(difference);
+            intent = versions.later().intentOf(difference, earlierSchema());
         } catch (RuntimeException | Error e) {
             intent = Intent.UNINTENDED;
             failure = "intentOf throws " + e;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.Transferable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.Proxy;
@@ -45,5 +46,20 @@ final class JarMachineTest {
         view.release();
 
         assertThat(callsWithLoader).containsExactly("mark", "freeze", "writeSnapshot", "release");
+    }
+
+    @Test
+    void passesOnHandoverAndClosingOnlyIfTheMachineHasThem() throws Exception {
+        StateMachine plain = wrapped(StateMachine.class);
+        assertThat(JarMachine.transferable(plain)).isNull();
+        ((AutoCloseable) plain).close();
+
+        StateMachine able = wrapped(StateMachine.class, Transferable.class, AutoCloseable.class);
+        Transferable transferable = JarMachine.transferable(able);
+        transferable.plan(1, transferable.state());
+        transferable.takeOver(1, "state");
+        ((AutoCloseable) able).close();
+
+        assertThat(callsWithLoader).containsExactly("state", "plan", "takeOver", "close");
     }
 }
