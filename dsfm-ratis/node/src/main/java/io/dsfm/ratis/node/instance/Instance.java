@@ -5,10 +5,12 @@ import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.node.instance.OutcomeQueue.Failed;
+import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
+import io.dsfm.ratis.node.instance.OutcomeQueue.RolledBack;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.Fatal;
@@ -19,7 +21,6 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,18 +61,6 @@ public final class Instance implements Runnable {
         T run(Replica replica) throws Exception;
     }
 
-    /**
-     * An outcome queue marker: the instance rolled back to {@code position} after a truncation. The outcomes that
-     * follow are from the log as of {@code epoch} or later.
-     */
-    public record RolledBack(long epoch, long position) {}
-
-    /** An outcome queue marker: the instance was rebuilt, and continues as after {@link RolledBack}. */
-    public record Rebuilt(long epoch, long position, long chainDigest) {}
-
-    /** An outcome queue marker: the instance stopped, and produces nothing until it is rebuilt. */
-    public record Failed(QuarantineReason reason) {}
-
     private final int ordinal;
     private final StateMachineProvider provider;
     private final InstanceProfile profile;
@@ -81,8 +70,7 @@ public final class Instance implements Runnable {
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final Wake wake;
     private final TaskQueue tasks = new TaskQueue();
-    private final OneToOneConcurrentArrayQueue<Object> outcomes =
-            new OneToOneConcurrentArrayQueue<>(OUTCOMES_WAITING_MAX);
+    private final OutcomeQueue outcomes = new OutcomeQueue(OUTCOMES_WAITING_MAX);
     private final Quarantine quarantine = new Quarantine();
     private final ProcessReplacement replacement;
     private final Thread thread;
@@ -497,11 +485,8 @@ public final class Instance implements Runnable {
         return build == null ? profile : build.profile();
     }
 
-    /**
-     * Returns the queue to the release thread. It holds {@link Outcome}s in position order, and the markers
-     * {@link RolledBack}, {@link Rebuilt} and {@link Failed}.
-     */
-    public OneToOneConcurrentArrayQueue<Object> outcomes() {
+    /** Returns the queue to the release thread. */
+    public OutcomeQueue outcomes() {
         return outcomes;
     }
 

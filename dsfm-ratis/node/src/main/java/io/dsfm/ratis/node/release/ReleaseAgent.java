@@ -1,25 +1,18 @@
 package io.dsfm.ratis.node.release;
 
 import com.codahale.metrics.MetricRegistry;
-import io.dsfm.ratis.core.Arbiter;
-import io.dsfm.ratis.core.ArbiterEffects;
 import io.dsfm.ratis.core.CoverTracker;
-import io.dsfm.ratis.core.DisputePolicy;
-import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InstanceScore;
-import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.proto.Leader;
@@ -28,7 +21,6 @@ import io.dsfm.ratis.proto.ReleaseTimes;
 import io.dsfm.ratis.thread.DutyThread;
 import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.statemachine.Digest64;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -39,15 +31,14 @@ import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves outcomes through the release pipeline: from the instances to the {@link Arbiter}, the first of each to the
+ * Moves outcomes through the release pipeline: from the instances to the {@link Arbitration}, the first of each to the
  * {@link ReleaseGate}, and from there to the {@link ResultPublisher}.
  *
  * <p>Threading: any thread calls {@link #drain} to run the pipeline inline, or {@link #signal} to leave it to the
  * release thread. One thread at a time accesses the pipeline's state (see {@link DutyThread}).
  */
-public final class ReleaseAgent implements ArbiterEffects {
+public final class ReleaseAgent {
 
-    private static final int OUTCOMES_PER_TURN = 1_024;
     private static final long IDLE_NANOS = 100_000_000L;
     /** How long shutdown waits for the release thread before abandoning it. */
     private static final long STOP_MILLIS = 10_000;
@@ -56,8 +47,7 @@ public final class ReleaseAgent implements ArbiterEffects {
 
     private final List<Instance> instances;
     private final EntryFeed feed;
-    private final Arbiter arbiter;
-    private final DivergenceAlarm alarm;
+    private final Arbitration arbitration;
     private final ResultPublisher publisher;
     private final ReleaseTimer times;
     private final ReleaseGate gate;
@@ -69,7 +59,6 @@ public final class ReleaseAgent implements ArbiterEffects {
     private int self;
     private final BooleanSupplier lease;
     private final LongSupplier nanoClock;
-    private final long stallNanos;
     private final HopTimes hops = new HopTimes();
     private final Consumer<EntryId> acknowledgements;
     private final DutyThread duty;
@@ -79,7 +68,6 @@ public final class ReleaseAgent implements ArbiterEffects {
 
     private volatile Runnable afterwards = () -> {};
     private volatile Released released = new Released(0, 0, Digest64.EMPTY, Watermark.NONE, 0, 0);
-    private volatile boolean isHalted;
     /** The number of unreleased outcomes. */
     private volatile int waiting;
     /** All trusted instances have reached this position and agree up to it. */
@@ -125,19 +113,12 @@ public final class ReleaseAgent implements ArbiterEffects {
         this.publisher = publisher;
         this.times = new ReleaseTimer(publisher, rules.level(), hops);
         this.gate = new ReleaseGate(times);
-        this.arbiter = new Arbiter(
-                instances.size(),
-                rules.leadMax(),
-                ReleasePolicy.parse(rules.arbiter().policy()),
-                DisputePolicy.valueOf(rules.arbiter().dispute().name()),
-                this);
-        this.stallNanos = rules.arbiter().stall().toNanos();
+        this.arbitration = new Arbitration(this.instances, feed, rules, alarm, gate, pendingQueries);
         this.level = rules.level();
         this.cover = new CoverTracker(rules.voters().size(), rules.self());
         this.voters = rules.voters();
         this.self = rules.self();
         this.lease = rules.lease();
-        this.alarm = alarm;
         this.nanoClock = nanoClock;
         this.lastClockNanos = nanoClock.getAsLong();
         this.acknowledgements = acknowledgements;
@@ -147,8 +128,8 @@ public final class ReleaseAgent implements ArbiterEffects {
                 this::drain,
                 () -> IDLE_NANOS,
                 e -> fatal.onFatal("the release thread failed: " + e.getMessage(), e));
-        this.queries =
-                new Queries(this.instances, feed, this::readIndex, this::offeredBy, pendingQueries, this::atNextTurn);
+        this.queries = new Queries(
+                this.instances, feed, this::readIndex, arbitration::offeredBy, pendingQueries, this::atNextTurn);
     }
 
     /** Starts the thread. While this node leads, each {@link #drain} ends by calling {@code afterDrain}. */
@@ -190,22 +171,12 @@ public final class ReleaseAgent implements ArbiterEffects {
         // Read before truncations are processed: a newly committed entry may replace a truncated one, whose outcomes
         // must be discarded first.
         long commitIndex = Math.max(feed.committed().index(), durableIndex);
-        isBusy |= takeTruncation();
+        isBusy |= arbitration.takeTruncation();
         if (level != ReleaseLevel.COMMITTED && isLeader) {
             gate.onLease(lease.getAsBoolean());
         }
-        long nowNanos = passTime();
-        for (Instance instance : instances) {
-            isBusy |= takeOutcomes(instance, nowNanos);
-        }
-        for (Instance instance : instances) {
-            if (instance.isBusyWithTask()) { // for example, writing a snapshot
-                arbiter.excuse(instance.ordinal(), nowNanos);
-            }
-        }
-        arbiter.tick(nowNanos, stallNanos);
-        hops.onExecuted(mostExecuted().index(), lastClockNanos);
-        isHalted = arbiter.isDisputed() && isHalted;
+        isBusy |= arbitration.doWork(passTime());
+        hops.onExecuted(arbitration.mostExecuted().index(), lastClockNanos);
 
         if (!isSuspended) {
             gate.onCommitted(commitIndex);
@@ -222,9 +193,9 @@ public final class ReleaseAgent implements ArbiterEffects {
     }
 
     private void publish() {
-        comparedPosition = arbiter.comparedPosition();
-        if (decidedPosition != arbiter.decidedPosition()) {
-            decidedPosition = arbiter.decidedPosition();
+        comparedPosition = arbitration.comparedPosition();
+        if (decidedPosition != arbitration.decidedPosition()) {
+            decidedPosition = arbitration.decidedPosition();
             instances.stream().filter(Instance::isHeldBack).forEach(Instance::signal);
         }
         coveredIndex = cover.coveredIndex();
@@ -252,103 +223,14 @@ public final class ReleaseAgent implements ArbiterEffects {
         return turnNanos;
     }
 
-    private EntryId mostExecuted() {
-        Progress most = null;
-        for (Instance instance : instances) {
-            Progress progress = instance.progress();
-            if (arbiter.isTrusted(instance.ordinal()) && (most == null || progress.index() > most.index())) {
-                most = progress;
-            }
-        }
-        return most == null ? EntryId.NONE : new EntryId(most.term(), most.index());
-    }
-
     private void countOwnAcknowledgement() {
-        EntryId most = mostExecuted();
+        EntryId most = arbitration.mostExecuted();
         if (!most.equals(acknowledged)) {
             acknowledgements.accept(most);
             acknowledged = most;
         }
         onExecuted(self, term, most);
         hops.onCovered(cover.coveredIndex(), lastClockNanos);
-    }
-
-    private boolean takeTruncation() {
-        EntryFeed.Next truncation = feed.truncationSince(instances.size());
-        if (truncation.rollbackIndex() == EntryFeed.NOT_TRUNCATED) {
-            return false;
-        }
-        long position = gate.onTruncated(truncation.rollbackIndex());
-        arbiter.truncate(truncation.epoch(), truncation.rollbackIndex(), position);
-        pendingQueries.failAll();
-        return true;
-    }
-
-    private boolean takeOutcomes(Instance instance, long nowNanos) {
-        for (int taken = 0; taken < OUTCOMES_PER_TURN; taken++) {
-            Object next = instance.outcomes().poll();
-            if (next == null) {
-                return taken > 0;
-            }
-            if (next instanceof Instance.RolledBack rolledBack) {
-                takeTruncation(); // unless it has been processed already
-                arbiter.onReverted(instance.ordinal(), rolledBack.epoch());
-            } else if (next instanceof Instance.Rebuilt rebuilt) {
-                takeTruncation();
-                readmit(instance, rebuilt);
-            } else if (next instanceof Instance.Failed failed) {
-                arbiter.onUntrusted(instance.ordinal(), failed.reason());
-            } else {
-                Outcome outcome = (Outcome) next;
-                // An instance restored from a snapshot repeats earlier outcomes.
-                if (outcome.position() > arbiter.offeredPosition(instance.ordinal())) {
-                    arbiter.offer(instance.ordinal(), outcome, nowNanos);
-                }
-            }
-        }
-        return true;
-    }
-
-    private void readmit(Instance instance, Instance.Rebuilt rebuilt) {
-        if (!arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
-                && arbiter.tryReadmit(instance.ordinal(), rebuilt.position(), rebuilt.epoch())) {
-            instance.trust();
-            alarm.onReadmitted(instance.ordinal());
-        } else {
-            instance.retry();
-        }
-    }
-
-    @Override
-    public void first(Outcome outcome) {
-        // Session ownership must never be revoked.
-        boolean isOfSession = switch (outcome.kind()) {
-            case SESSION_OPENED, SESSIONS_FULL, FOREIGN_CLIENT -> true;
-            default -> false;
-        };
-        gate.offer(outcome, isOfSession ? ReleaseLevel.COMMITTED : ReleaseLevel.stricter(level, outcome.level()));
-    }
-
-    @Override
-    public void divergence(Divergence divergence) {
-        alarm.raise(divergence);
-    }
-
-    @Override
-    public void quarantine(int instance, QuarantineReason reason) {
-        // An instance that stopped itself may already have been rebuilt.
-        if (!reason.isReported()) {
-            instances.get(instance).distrust(reason);
-        }
-        instances.forEach(Instance::signal); // others may be waiting for this instance
-        alarm.onQuarantine(instance, reason);
-        pendingQueries.failAll(); // the instance may never answer its queries
-    }
-
-    @Override
-    public void halted(long position) {
-        isHalted = true;
-        alarm.onHalted(position);
     }
 
     /** This node has gained or lost leadership in {@code newTerm}. */
@@ -368,7 +250,7 @@ public final class ReleaseAgent implements ArbiterEffects {
 
     /** Quarantines an instance for a reason found outside the arbiter. */
     void distrust(int instance, QuarantineReason reason) {
-        command(() -> arbiter.onUntrusted(instance, reason));
+        command(() -> arbitration.distrust(instance, reason));
     }
 
     /** Quarantines an out-of-process instance for which the others would have to wait. */
@@ -462,11 +344,6 @@ public final class ReleaseAgent implements ArbiterEffects {
         return Math.max(gate.releasedIndex(), feed.committed().index());
     }
 
-    private long offeredBy(Instance instance) {
-        boolean canAnswer = arbiter.isTrusted(instance.ordinal()) && instance.state() != InstanceState.RESTORING;
-        return canAnswer ? arbiter.offeredPosition(instance.ordinal()) : -1;
-    }
-
     private void atNextTurn(Runnable action) {
         commands.add(action);
         drain();
@@ -514,11 +391,10 @@ public final class ReleaseAgent implements ArbiterEffects {
         return ask(() -> {
             isSuspended = false;
             pendingQueries.failAll(); // their answers may reflect rolled-back state
-            instances.forEach(instance -> instance.outcomes().clear()); // superseded by the snapshot
-            arbiter.restart(restored.position(), feed.restartReader(instances.size()));
+            arbitration.restart(restored.position());
             gate.restart(new EntryId(restored.term(), restored.index()), restored.sequence(), restored.position());
             publisher.restart(restored.sequence(), restored.chainDigest());
-            lost.forEach(instance -> arbiter.onUntrusted(instance.ordinal(), QuarantineReason.LOST));
+            lost.forEach(instance -> arbitration.distrust(instance.ordinal(), QuarantineReason.LOST));
             publish();
             return null;
         });
@@ -526,7 +402,7 @@ public final class ReleaseAgent implements ArbiterEffects {
 
     /** Each instance's arbitration statistics. */
     public CompletableFuture<List<InstanceScore>> scores() {
-        return ask(() -> new ArrayList<>(List.of(arbiter.scores())));
+        return ask(arbitration::scores);
     }
 
     /** Registers the latency metrics. */
@@ -557,7 +433,7 @@ public final class ReleaseAgent implements ArbiterEffects {
 
     /** Whether release is halted because instances disagree and none has a majority. */
     public boolean isHalted() {
-        return isHalted;
+        return arbitration.isHalted();
     }
 
     /** All trusted instances agree up to this position, inclusive. */

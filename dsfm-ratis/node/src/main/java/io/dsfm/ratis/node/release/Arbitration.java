@@ -1,0 +1,203 @@
+package io.dsfm.ratis.node.release;
+
+import io.dsfm.ratis.core.Arbiter;
+import io.dsfm.ratis.core.ArbiterEffects;
+import io.dsfm.ratis.core.DisputePolicy;
+import io.dsfm.ratis.core.Divergence;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.InstanceScore;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.QuarantineReason;
+import io.dsfm.ratis.core.ReleaseGate;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.ReleasePolicy;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.node.instance.OutcomeQueue;
+import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.log.EntryFeed;
+import java.util.List;
+
+/**
+ * The first half of the release pipeline. It feeds the instances' outcomes to the {@link Arbiter}, passes each result to
+ * the {@link ReleaseGate}, and carries out quarantines and readmissions.
+ *
+ * <p>Threading: the release duty cycle. Any thread may call {@link #isHalted}.
+ */
+final class Arbitration implements ArbiterEffects {
+
+    private static final int OUTCOMES_PER_TURN = 1_024;
+
+    private final List<Instance> instances;
+    private final EntryFeed feed;
+    private final Arbiter arbiter;
+    private final DivergenceAlarm alarm;
+    private final ReleaseGate gate;
+    private final PendingQueries pendingQueries;
+    private final ReleaseLevel level;
+    private final long stallNanos;
+
+    private volatile boolean isHalted;
+
+    Arbitration(
+            List<Instance> instances,
+            EntryFeed feed,
+            ReleaseRules rules,
+            DivergenceAlarm alarm,
+            ReleaseGate gate,
+            PendingQueries pendingQueries) {
+        this.instances = instances;
+        this.feed = feed;
+        this.alarm = alarm;
+        this.gate = gate;
+        this.pendingQueries = pendingQueries;
+        this.level = rules.level();
+        this.stallNanos = rules.arbiter().stall().toNanos();
+        this.arbiter = new Arbiter(
+                instances.size(),
+                rules.leadMax(),
+                ReleasePolicy.parse(rules.arbiter().policy()),
+                DisputePolicy.valueOf(rules.arbiter().dispute().name()),
+                this);
+    }
+
+    /** Applies a pending log truncation; returns whether there was one. */
+    boolean takeTruncation() {
+        EntryFeed.Next truncation = feed.truncationSince(instances.size());
+        if (truncation.rollbackIndex() == EntryFeed.NOT_TRUNCATED) {
+            return false;
+        }
+        long position = gate.onTruncated(truncation.rollbackIndex());
+        arbiter.truncate(truncation.epoch(), truncation.rollbackIndex(), position);
+        pendingQueries.failAll();
+        return true;
+    }
+
+    /** Arbitrates the queued outcomes and detects stalls; returns whether there were any outcomes. */
+    boolean doWork(long nowNanos) {
+        boolean isBusy = false;
+        for (Instance instance : instances) {
+            isBusy |= takeOutcomes(instance, nowNanos);
+        }
+        for (Instance instance : instances) {
+            if (instance.isBusyWithTask()) { // for example, writing a snapshot
+                arbiter.excuse(instance.ordinal(), nowNanos);
+            }
+        }
+        arbiter.tick(nowNanos, stallNanos);
+        isHalted = arbiter.isDisputed() && isHalted;
+        return isBusy;
+    }
+
+    private boolean takeOutcomes(Instance instance, long nowNanos) {
+        for (int taken = 0; taken < OUTCOMES_PER_TURN; taken++) {
+            Object next = instance.outcomes().poll();
+            if (next == null) {
+                return taken > 0;
+            }
+            if (next instanceof OutcomeQueue.RolledBack rolledBack) {
+                takeTruncation(); // unless it has been processed already
+                arbiter.onReverted(instance.ordinal(), rolledBack.epoch());
+            } else if (next instanceof OutcomeQueue.Rebuilt rebuilt) {
+                takeTruncation();
+                readmit(instance, rebuilt);
+            } else if (next instanceof OutcomeQueue.Failed failed) {
+                arbiter.onUntrusted(instance.ordinal(), failed.reason());
+            } else {
+                Outcome outcome = (Outcome) next;
+                // An instance restored from a snapshot repeats earlier outcomes.
+                if (outcome.position() > arbiter.offeredPosition(instance.ordinal())) {
+                    arbiter.offer(instance.ordinal(), outcome, nowNanos);
+                }
+            }
+        }
+        return true;
+    }
+
+    private void readmit(Instance instance, OutcomeQueue.Rebuilt rebuilt) {
+        if (!arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
+                && arbiter.tryReadmit(instance.ordinal(), rebuilt.position(), rebuilt.epoch())) {
+            instance.trust();
+            alarm.onReadmitted(instance.ordinal());
+        } else {
+            instance.retry();
+        }
+    }
+
+    @Override
+    public void first(Outcome outcome) {
+        // Session ownership must never be revoked.
+        boolean isOfSession = switch (outcome.kind()) {
+            case SESSION_OPENED, SESSIONS_FULL, FOREIGN_CLIENT -> true;
+            default -> false;
+        };
+        gate.offer(outcome, isOfSession ? ReleaseLevel.COMMITTED : ReleaseLevel.stricter(level, outcome.level()));
+    }
+
+    @Override
+    public void divergence(Divergence divergence) {
+        alarm.raise(divergence);
+    }
+
+    @Override
+    public void quarantine(int instance, QuarantineReason reason) {
+        // An instance that stopped itself may already have been rebuilt.
+        if (!reason.isReported()) {
+            instances.get(instance).distrust(reason);
+        }
+        instances.forEach(Instance::signal); // others may be waiting for this instance
+        alarm.onQuarantine(instance, reason);
+        pendingQueries.failAll(); // the instance may never answer its queries
+    }
+
+    @Override
+    public void halted(long position) {
+        isHalted = true;
+        alarm.onHalted(position);
+    }
+
+    /** Quarantines an instance for a reason found outside the arbiter. */
+    void distrust(int instance, QuarantineReason reason) {
+        arbiter.onUntrusted(instance, reason);
+    }
+
+    /** Resumes after the outcome at {@code position}, the last in a restored snapshot. */
+    void restart(long position) {
+        instances.forEach(instance -> instance.outcomes().clear()); // superseded by the snapshot
+        arbiter.restart(position, feed.restartReader(instances.size()));
+    }
+
+    /** The last entry that a trusted instance has executed. */
+    EntryId mostExecuted() {
+        Progress most = null;
+        for (Instance instance : instances) {
+            Progress progress = instance.progress();
+            if (arbiter.isTrusted(instance.ordinal()) && (most == null || progress.index() > most.index())) {
+                most = progress;
+            }
+        }
+        return most == null ? EntryId.NONE : new EntryId(most.term(), most.index());
+    }
+
+    /** The position of the instance's last outcome, or -1 if it cannot answer queries. */
+    long offeredBy(Instance instance) {
+        boolean canAnswer = arbiter.isTrusted(instance.ordinal()) && instance.state() != InstanceState.RESTORING;
+        return canAnswer ? arbiter.offeredPosition(instance.ordinal()) : -1;
+    }
+
+    long comparedPosition() {
+        return arbiter.comparedPosition();
+    }
+
+    long decidedPosition() {
+        return arbiter.decidedPosition();
+    }
+
+    List<InstanceScore> scores() {
+        return List.of(arbiter.scores());
+    }
+
+    boolean isHalted() {
+        return isHalted;
+    }
+}
