@@ -80,6 +80,14 @@ public interface StateMachineProvider {
         return new byte[0];
     }
 
+    /**
+     * The application's class, if the state machines are a library's and call that class by reflection. The test kit then
+     * checks its code instead of the library's. The default is the provider's own class, which means that there is none.
+     */
+    default Class<?> hostedClass() {
+        return getClass();
+    }
+
     /** Creates an instance in the initial state, which must be the same for every variant and every call. */
     StateMachine create();
 

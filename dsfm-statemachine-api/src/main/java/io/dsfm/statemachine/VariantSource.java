@@ -16,4 +16,12 @@ public interface VariantSource {
      * @throws IllegalArgumentException if a variant is invalid; DSFM then prints the message and does not start
      */
     List<StateMachineProvider> variants(ClassLoader loader);
+
+    /**
+     * Returns the variants with this {@linkplain StateMachineProvider#hostedClass hosted class}, whether or not
+     * {@link #variants} includes them. The test kit uses it to recreate a variant in a child JVM.
+     */
+    default List<StateMachineProvider> variantsOf(Class<?> hostedClass) {
+        return List.of();
+    }
 }

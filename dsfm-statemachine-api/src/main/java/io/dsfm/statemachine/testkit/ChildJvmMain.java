@@ -100,7 +100,7 @@ final class ChildJvmMain {
         StateMachineProvider provider = providers.get(variant);
         Variant named = new Variant(provider.variant(), provider);
         if (isWatched && canWatch()) {
-            try (IoRecorder watch = new IoRecorder(new Libraries(List.of(provider.getClass())), allowed)) {
+            try (IoRecorder watch = new IoRecorder(provider, allowed)) {
                 write(Trace.of(named, steps, watch));
                 write(watch.observations());
                 excusedFiles.addAll(watch.excusedFiles());

@@ -3,11 +3,13 @@ package io.dsfm.statemachine.testkit;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.ClassFile.Method;
 import io.dsfm.statemachine.testkit.ClassFile.Reference;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Modifier;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -26,7 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * Finds calls to banned JDK members by walking the call graph of a state machine and its libraries. The walk starts at
- * the SPI methods and at the provider's {@code create} methods. An interface call is followed into every implementing
+ * the SPI methods and at the provider's {@code create} methods, or at the instance methods of a hosted class. An interface call is followed into every implementing
  * class that the code instantiates. Reflection, and calls made inside the JDK, are not seen.
  *
  * <p>The walk does not enter {@linkplain Libraries#isTrusted trusted libraries}. It does enter the class initializers of other
@@ -95,8 +98,8 @@ final class CodeScan {
     private final Map<Node, Node> virtualCalls = new LinkedHashMap<>();
 
     private final List<Finding> findings = new ArrayList<>();
-    private Optional<Pattern> wanted = Optional.empty();
-    private boolean isWantedUsed;
+    private final Set<Reference> used = new LinkedHashSet<>();
+    private boolean isHosted;
 
     private CodeScan(Class<?> provider, Class<?> machine, List<String> allowed) {
         this.loaders = loaders(machine, provider);
@@ -114,12 +117,48 @@ final class CodeScan {
         return scan.findings;
     }
 
-    /** Whether a state machine or its provider uses a member that matches the pattern. */
-    static boolean uses(Class<?> provider, Class<?> machine, Pattern member) {
-        CodeScan scan = new CodeScan(provider, machine, List.of());
-        scan.wanted = Optional.of(member);
-        scan.start(provider.getName(), machine.getName());
-        return scan.isWantedUsed;
+    /** Scans a provider and its machines, or else the class that they host. */
+    static CodeScan of(StateMachineProvider provider, List<String> allowed) {
+        if (Providers.isHost(provider)) {
+            CodeScan scan = new CodeScan(provider.hostedClass(), provider.hostedClass(), allowed);
+            scan.startHosted(provider.hostedClass());
+            return scan;
+        }
+        Class<?> machine = new Variant(provider.variant(), provider).machineClass();
+        CodeScan scan = new CodeScan(provider.getClass(), machine, allowed);
+        scan.start(provider.getClass().getName(), machine.getName());
+        return scan;
+    }
+
+    List<Finding> findings() {
+        return findings;
+    }
+
+    /** Whether the code uses a member that matches the pattern. */
+    boolean uses(Pattern member) {
+        return used.stream()
+                .anyMatch(reference -> member.matcher(reference.toString()).matches());
+    }
+
+    /** The members of the application's classes that the code uses. */
+    List<Reference> applicationMembers() {
+        return used.stream()
+                .filter(reference -> load(reference.owner()).isPresent() && libraries.isApplication(reference.owner()))
+                .toList();
+    }
+
+    /** The host may call any instance method. */
+    private void startHosted(Class<?> hosted) {
+        isHosted = true;
+        enter(
+                hosted.getName(),
+                Stream.<Class<?>>iterate(hosted, Objects::nonNull, Class::getSuperclass)
+                        .flatMap(type ->
+                                Stream.concat(Stream.of(type.getDeclaredMethods()), Stream.of(type.getMethods())))
+                        .filter(method -> !Modifier.isStatic(method.getModifiers()))
+                        .map(java.lang.reflect.Method::getName)
+                        .collect(Collectors.toSet()));
+        follow();
     }
 
     private static List<ClassLoader> loaders(Class<?>... types) {
@@ -164,7 +203,16 @@ final class CodeScan {
                             .filter(method -> method.name().equals(node.name())
                                     && method.descriptor().equals(node.descriptor()))
                             .findFirst())
-                    .ifPresent(method -> method.references().forEach(reference -> use(node, reference)));
+                    .ifPresent(method -> visit(node, method));
+        }
+    }
+
+    private void visit(Node node, Method method) {
+        method.references().forEach(reference -> use(node, reference));
+        if (isHosted && !node.isSetup() && libraries.isApplication(node.owner())) {
+            HashIteration.find(method)
+                    .filter(collection -> !isAllowed(collection.toString()))
+                    .ifPresent(collection -> findings.add(new Finding(Check.HASH_ORDER, collection, path(node))));
         }
     }
 
@@ -172,8 +220,7 @@ final class CodeScan {
         if (isAllowed(reference.toString())) {
             return;
         }
-        isWantedUsed |=
-                wanted.isPresent() && wanted.get().matcher(reference.toString()).matches();
+        used.add(reference);
         Optional<Check> banned = BannedMembers.find(reference);
         if (banned.isPresent()) {
             Finding finding = new Finding(banned.get(), reference, path(from));

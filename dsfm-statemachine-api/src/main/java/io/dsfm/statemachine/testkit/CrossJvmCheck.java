@@ -88,8 +88,8 @@ final class CrossJvmCheck {
                     Observation seen = process.observations().get(0);
                     return Optional.of(new Found(Optional.of(seen), i, steps.subList(0, seen.step() + 1)));
                 }
-                // Only a watched run can tell whose the files are.
-                List<String> files = isWatched ? process.filesLeft() : List.of();
+                // Only a watched run can tell whose the files are. A host's storage may write them in native code.
+                List<String> files = isWatched && !Providers.isHost(providers.get(i)) ? process.filesLeft() : List.of();
                 if (!files.isEmpty()) {
                     Observation left = new Observation(
                             TestKitFailure.Check.FILE,

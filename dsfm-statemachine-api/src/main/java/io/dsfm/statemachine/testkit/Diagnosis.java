@@ -111,7 +111,7 @@ final class Diagnosis {
 
     /** Whether the variant uses sets or maps whose iteration order differs between JVMs. */
     static boolean usesSalted(Variant variant) {
-        return CodeScan.uses(variant.provider().getClass(), new TestInstance(variant, 0).machineClass(), SALTED);
+        return CodeScan.of(variant.provider(), List.of()).uses(SALTED);
     }
 
     private Optional<RepeatCheck> differing(int place, Variant variant, List<Step> steps, JvmSettings jvmSettings) {

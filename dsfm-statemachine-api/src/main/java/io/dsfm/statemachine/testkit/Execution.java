@@ -2,6 +2,7 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -15,7 +16,7 @@ import java.util.function.Predicate;
  *
  * <p>Failure: a failed check throws {@link Mismatch} and ends the execution.
  */
-final class Execution {
+final class Execution implements AutoCloseable {
 
     /** How thoroughly each step is checked. */
     enum Extent {
@@ -62,6 +63,16 @@ final class Execution {
         this.log = new LogRunner(isRejection);
         this.at = log.position();
         this.exchange = new SnapshotExchange(variants);
+        try {
+            start(isRejection, extent);
+        } catch (Mismatch mismatch) {
+            close();
+            throw mismatch;
+        }
+    }
+
+    private void start(Predicate<byte[]> isRejection, Extent extent) {
+        boolean isExhaustive = extent == Extent.ALL;
         for (Variant variant : variants) {
             TestInstance instance = new TestInstance(variant, 8 * originals.size());
             originals.add(instance);
@@ -143,8 +154,8 @@ final class Execution {
                         Blame.of(instances, instance, (a, b) -> Arrays.equals(a.query(query), b.query(query))),
                         "answers of '" + label + "' and '" + instance.label() + "' differ",
                         List.of(
-                                label + ": " + HexFormat.of().formatHex(first),
-                                instance.label() + ": " + HexFormat.of().formatHex(answer)));
+                                label + ": " + instance.format().formatAnswer(ByteBuffer.wrap(first)),
+                                instance.label() + ": " + instance.format().formatAnswer(ByteBuffer.wrap(answer))));
             }
         }
     }
@@ -243,11 +254,20 @@ final class Execution {
     String describe(Step step) {
         TestInstance instance = originals.get(0);
         if (step instanceof Step.Query query) {
-            return "answer " + HexFormat.of().formatHex(instance.query(query.bytes()));
+            return "answer " + instance.format().formatAnswer(ByteBuffer.wrap(instance.query(query.bytes())));
         } else if (step instanceof Step.Snapshot) {
             return "snapshot " + HexFormat.of().formatHex(instance.snapshot());
         }
         return instance.toString();
+    }
+
+    /** Closes all instances. */
+    @Override
+    public void close() {
+        freezes.forEach(FreezeTrack::close);
+        tracks.forEach(UndoTrack::dropCopy);
+        exchange.close();
+        originals.forEach(TestInstance::close);
     }
 
     TestKitReport report() {

@@ -80,6 +80,20 @@ record FailureText(
         }
     }
 
+    /** The author of a hosted class never sees its bytes, so they are shown as text. */
+    private String readable(Step step) {
+        if (Providers.isHost(providers.get(0))) {
+            if (step instanceof Step.Input input) {
+                return asText(input.bytes()) + (input.clientId() == 1 ? "" : "  # client " + input.clientId());
+            } else if (step instanceof Step.Query query) {
+                return asText(query.bytes());
+            } else if (step instanceof Step.Try attempt) {
+                return "try " + attempt.variant() + " " + readable(attempt.logged());
+            }
+        }
+        return StepText.format(step);
+    }
+
     /** A broken text format must not hide the failure that is being reported. */
     private String asText(byte[] input) {
         try {
@@ -99,8 +113,10 @@ record FailureText(
                 isShrunk ? "minimal counterexample" : "last steps (not enough to reproduce the failure)",
                 recording.size() + " of " + executed + " steps");
         List<String> lines = recording.lines();
-        for (String line : lines.subList(Math.max(0, lines.size() - MAX_LINES), lines.size())) {
-            message.append("    ").append(shortened(line)).append('\n');
+        for (int i = Math.max(0, lines.size() - MAX_LINES); i < lines.size(); i++) {
+            message.append("    ")
+                    .append(shortened(readable(recording.steps().get(i))))
+                    .append('\n');
         }
         if (isShrunk || whole.isEmpty()) {
             boolean fits = lines.stream().allMatch(line -> line.length() <= MAX_CHARACTERS);
@@ -120,6 +136,9 @@ record FailureText(
     }
 
     private String kit(String setting) {
+        if (Providers.isHost(providers.get(0))) {
+            return "the kit as configured in the test, with ";
+        }
         return "StateMachineTestKit" + creation() + setting + settings;
     }
 

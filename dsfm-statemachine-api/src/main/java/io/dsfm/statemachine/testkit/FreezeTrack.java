@@ -49,16 +49,28 @@ final class FreezeTrack {
         this.budget = new SnapshotBudget(isExhaustive);
     }
 
+    /** Releases the last view, which may hold the instance's resources. */
+    void close() {
+        if (frozen != null) {
+            try {
+                frozen.view().release();
+            } catch (RuntimeException e) {
+                // The instance may have failed already. Releases are checked in onStep.
+            }
+        }
+    }
+
     /** Called after every step, speculative or not. */
     void onStep() {
         budget.earn();
         if (frozen != null && --stepsLeft == 0) {
-            if (views % UNWRITTEN_EVERY == 0) {
-                instance.release(frozen.view());
-            } else {
-                frozen.check("later inputs or rollbacks");
-            }
+            Frozen due = frozen;
             frozen = null;
+            if (views % UNWRITTEN_EVERY == 0) {
+                instance.release(due.view());
+            } else {
+                due.check("later inputs or rollbacks");
+            }
         } else if (frozen == null && budget.hasRemaining()) {
             frozen = Frozen.of(instance);
             budget.spend(2L * frozen.expected().length);

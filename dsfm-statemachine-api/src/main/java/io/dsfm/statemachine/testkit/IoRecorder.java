@@ -1,5 +1,6 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.ChildJvm.Observation;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
 import java.io.File;
@@ -41,6 +42,7 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
             "jdk.ThreadStart", Check.THREAD);
 
     private final Recording recording = new Recording();
+    private final StateMachineProvider provider;
     private final Libraries libraries;
     private final List<String> allowed;
     private final List<Path> classPath = Stream.of(
@@ -51,8 +53,9 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
     private StepEvent event = new StepEvent();
 
     /** Starts recording. {@code allowed} has prefixes of the names of methods, outside the JDK, that may do anything. */
-    IoRecorder(Libraries libraries, List<String> allowed) {
-        this.libraries = libraries;
+    IoRecorder(StateMachineProvider provider, List<String> allowed) {
+        this.provider = provider;
+        this.libraries = new Libraries(List.of(provider.hostedClass()));
         this.allowed = allowed;
         EVENTS.keySet()
                 .forEach(name -> recording.enable(name).withoutThreshold().withStackTrace());
@@ -125,6 +128,9 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
 
     /** Whether the event is due to class loading, logging, allowed code, or a library that sets itself up. */
     private boolean isExcused(RecordedEvent event, List<RecordedMethod> stack) {
+        if (Providers.isHost(provider) && isByHost(stack)) {
+            return true;
+        }
         boolean isBelowApplication = true;
         for (RecordedMethod method : stack) { // innermost first
             String type = method.getType().getName();
@@ -142,6 +148,22 @@ final class IoRecorder implements Trace.StepListener, AutoCloseable {
             isBelowApplication &= !libraries.isApplication(type);
             if (isBelowApplication
                     && (method.getName().equals("<clinit>") || (!Libraries.isJdk(type) && readsClassPath(event)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the event is due to the library that hosts the application, which may keep the state in files. */
+    private boolean isByHost(List<RecordedMethod> stack) {
+        for (RecordedMethod method : stack) { // innermost first
+            String type = method.getType().getName();
+            for (Class<?> hosted = provider.hostedClass(); hosted != null; hosted = hosted.getSuperclass()) {
+                if (type.equals(hosted.getName()) && !Libraries.isJdk(type)) {
+                    return false;
+                }
+            }
+            if (type.startsWith(provider.getClass().getPackageName() + ".")) {
                 return true;
             }
         }

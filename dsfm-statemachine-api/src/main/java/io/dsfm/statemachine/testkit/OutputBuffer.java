@@ -2,9 +2,11 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -29,6 +31,8 @@ final class OutputBuffer implements Outputs {
     private boolean isOpen;
     /** The first rule broken during this input, or the empty string. */
     private String broken = "";
+    /** The cause with which this output was marked as failed, or null. */
+    private Throwable failure;
 
     /** Accepts at most {@code bytesMax} bytes for each input. */
     OutputBuffer(int bytesMax) {
@@ -40,6 +44,7 @@ final class OutputBuffer implements Outputs {
         this.isReplyDue = isReplyDue;
         isOpen = true;
         broken = "";
+        failure = null;
         replyLength = NO_REPLY;
         events.clear();
         timers.clear();
@@ -107,6 +112,17 @@ final class OutputBuffer implements Outputs {
         timers.put(CANCEL).putLong(timerId).putLong(0);
     }
 
+    @Override
+    public void markFailed(Throwable cause) {
+        requireOpen();
+        failure = Objects.requireNonNull(cause, "cause");
+    }
+
+    /** The cause with which this output was marked as failed. */
+    Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
     /** Applies the timer operations to {@code table}. */
     void applyTimersTo(TimerTable table) {
         for (int i = 0; i < timers.position(); i += 17) {
@@ -155,13 +171,19 @@ final class OutputBuffer implements Outputs {
 
     @Override
     public String toString() {
-        HexFormat hex = HexFormat.of();
+        return format(TextFormat.HEXADECIMAL);
+    }
+
+    /** Describes the output, with the reply and the events in this format. */
+    String format(TextFormat format) {
         StringBuilder text = new StringBuilder(
-                replyLength == NO_REPLY ? "no reply" : "reply " + orEmpty(hex.formatHex(reply, 0, replyLength)));
-        for (int i = 0; i < events.position(); i += 8 + events.getInt(i + 4)) {
-            String bytes = hex.formatHex(events.array(), i + 8, i + 8 + events.getInt(i + 4));
-            text.append(", event ").append(events.getInt(i)).append(' ').append(orEmpty(bytes));
-        }
+                replyLength == NO_REPLY
+                        ? "no reply"
+                        : "reply " + orEmpty(format.formatReply(ByteBuffer.wrap(replyBytes()))));
+        forEachEvent((event, type) -> {
+            String empty = event.hasRemaining() ? "" : "(empty)";
+            text.append(", event ").append(format.formatEvent(type, event)).append(empty);
+        });
         for (int i = 0; i < timers.position(); i += 17) {
             text.append(timers.get(i) == SCHEDULE ? ", schedule timer " : ", cancel timer ")
                     .append(timers.getLong(i + 1))

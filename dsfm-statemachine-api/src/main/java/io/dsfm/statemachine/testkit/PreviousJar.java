@@ -6,9 +6,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.ServiceLoader;
 
 /** Loads an earlier build in isolation, since its classes have the same names as those under test. */
 final class PreviousJar extends URLClassLoader {
@@ -25,16 +23,15 @@ final class PreviousJar extends URLClassLoader {
     @Override
     protected Class<?> findClass(String name) throws ClassNotFoundException {
         boolean isApi = name.startsWith(API + ".") && name.lastIndexOf('.') == API.length();
-        return isApi ? Class.forName(name, false, StateMachineProvider.class.getClassLoader()) : super.findClass(name);
+        // A node supplies the logging libraries, so a build need not contain them.
+        return isApi || (Libraries.isLogging(name) && findResource(name.replace('.', '/') + ".class") == null)
+                ? Class.forName(name, false, StateMachineProvider.class.getClassLoader())
+                : super.findClass(name);
     }
 
     /** Returns the jar's variants of an application, ordered by name. */
     List<StateMachineProvider> providers(String application) {
-        List<StateMachineProvider> found = ServiceLoader.load(StateMachineProvider.class, this).stream()
-                .map(ServiceLoader.Provider::get)
-                .filter(provider -> provider.application().equals(application))
-                .sorted(Comparator.comparing(StateMachineProvider::variant))
-                .toList();
+        List<StateMachineProvider> found = Providers.of(application, this);
         if (found.isEmpty()) {
             throw new IllegalArgumentException(
                     (Files.exists(jar) ? "no provider in the jar" : "no such file") + ": jar=" + jar

@@ -1,26 +1,33 @@
 package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.VariantSource;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.stream.Stream;
 
-/** Identifies a provider to a child JVM, which needs a no-argument constructor or a service entry to instantiate it. */
-record ProviderName(String className, String application, String variant) {
+/** Identifies a provider to a child JVM, which needs a no-argument constructor, a service entry or a variant source to instantiate it. */
+record ProviderName(String className, String hostedClassName, String application, String variant) {
 
     static ProviderName of(StateMachineProvider provider) {
-        return new ProviderName(provider.getClass().getName(), provider.application(), provider.variant());
+        return new ProviderName(
+                provider.getClass().getName(),
+                provider.hostedClass().getName(),
+                provider.application(),
+                provider.variant());
     }
 
     static ProviderName readFrom(DataInputStream in) throws IOException {
-        return new ProviderName(in.readUTF(), in.readUTF(), in.readUTF());
+        return new ProviderName(in.readUTF(), in.readUTF(), in.readUTF(), in.readUTF());
     }
 
     void writeTo(DataOutputStream out) throws IOException {
         out.writeUTF(className);
+        out.writeUTF(hostedClassName);
         out.writeUTF(application);
         out.writeUTF(variant);
     }
@@ -36,15 +43,27 @@ record ProviderName(String className, String application, String variant) {
         } catch (ReflectiveOperationException e) {
             // Fall back to the service loader.
         }
-        return ServiceLoader.load(StateMachineProvider.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .filter(this::isNamedBy)
-                .findFirst();
+        return hosts().filter(this::isNamedBy)
+                .findFirst()
+                .or(() -> Providers.of(application, Thread.currentThread().getContextClassLoader()).stream()
+                        .filter(this::isNamedBy)
+                        .findFirst());
+    }
+
+    private Stream<StateMachineProvider> hosts() {
+        if (hostedClassName.equals(className)) {
+            return Stream.empty();
+        }
+        try {
+            Class<?> hosted = Class.forName(hostedClassName);
+            return ServiceLoader.load(VariantSource.class).stream()
+                    .flatMap(source -> source.get().variantsOf(hosted).stream());
+        } catch (ClassNotFoundException e) {
+            return Stream.empty();
+        }
     }
 
     private boolean isNamedBy(StateMachineProvider provider) {
-        return provider.getClass().getName().equals(className)
-                && provider.application().equals(application)
-                && provider.variant().equals(variant);
+        return equals(of(provider));
     }
 }

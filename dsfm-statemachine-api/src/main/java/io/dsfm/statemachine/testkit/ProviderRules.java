@@ -74,6 +74,8 @@ final class ProviderRules {
         }
         require(provider, one != null && other != null, "an instance", "null");
         require(provider, one != other, "a new instance for every call of create", "the same one again");
+        TestInstance.close(provider.variant(), one);
+        TestInstance.close(provider.variant(), other);
     }
 
     private static void require(StateMachineProvider provider, boolean holds, String rule, String found) {

@@ -1,5 +1,6 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.ChildJvm.Observation;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
@@ -65,7 +66,9 @@ final class Run {
         try {
             for (Variant variant : trial.variants()) {
                 if (variant.version() < variant.provider().specificationVersion()) {
-                    new SwitchCheck(variant, options.plan()).run();
+                    try (SwitchCheck check = new SwitchCheck(variant, options.plan())) {
+                        check.run();
+                    }
                 }
             }
         } catch (Mismatch mismatch) {
@@ -90,8 +93,8 @@ final class Run {
     }
 
     private void checkCode(StateMachineProvider provider) {
-        Class<?> machine = new TestInstance(new Variant(provider.variant(), provider), 0).machineClass();
-        List<CodeScan.Finding> findings = CodeScan.scan(provider.getClass(), machine, options.allowed());
+        List<CodeScan.Finding> findings =
+                CodeScan.of(provider, options.allowed()).findings();
         if (!findings.isEmpty()) {
             CodeScan.Finding first = findings.get(0);
             throw new Mismatch(
@@ -122,11 +125,9 @@ final class Run {
         long executed = 0;
         Execution execution = null;
         boolean isRecorded = options.recording().size() > 0;
-        try {
-            execution = new Execution(
-                    trial.variants(),
-                    trial.isRejection(),
-                    isRecorded ? Execution.Extent.ALL : Execution.Extent.SAMPLED);
+        Execution.Extent extent = isRecorded ? Execution.Extent.ALL : Execution.Extent.SAMPLED;
+        try (Execution opened = new Execution(trial.variants(), trial.isRejection(), extent)) {
+            execution = opened;
             StepSource source = new StepSource(plan);
             for (Step step = step(source, execution, executed);
                     step != null;
@@ -200,8 +201,7 @@ final class Run {
     /** Runs last, so that a variant that is nondeterministic in another way is not blamed for this. */
     private void checkReplay() {
         List<Variant> asking = trial.variants().stream()
-                .filter(variant -> CodeScan.uses(
-                        variant.provider().getClass(), new TestInstance(variant, 0).machineClass(), IS_REPLAY))
+                .filter(variant -> CodeScan.of(variant.provider(), List.of()).uses(IS_REPLAY))
                 .toList();
         List<Step> steps = asking.isEmpty() ? List.of() : firstSteps();
         for (Variant variant : asking) {
@@ -283,6 +283,7 @@ final class Run {
 
     private boolean isRevertible(String variant) {
         return trial.variants().stream()
-                .anyMatch(other -> other.name().equals(variant) && new TestInstance(other, 0).isRevertible());
+                .anyMatch(other ->
+                        other.name().equals(variant) && Revertible.class.isAssignableFrom(other.machineClass()));
     }
 }

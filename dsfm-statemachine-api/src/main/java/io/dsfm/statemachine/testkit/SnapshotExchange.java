@@ -17,6 +17,9 @@ final class SnapshotExchange {
     /** The previously restored instance of each variant, for restores into an instance that has state. */
     private final List<TestInstance> used = new ArrayList<>();
 
+    /** The instances to close. */
+    private final List<TestInstance> open = new ArrayList<>();
+
     private long count;
 
     SnapshotExchange(List<Variant> variants) {
@@ -39,15 +42,16 @@ final class SnapshotExchange {
         byte[] snapshot = agreed(instances);
         budget.spend(3L * instances.size() * snapshot.length);
         List<TestInstance> restored = new ArrayList<>();
+        boolean isUsed = intoUsed && used.size() == variants.size();
+        if (!isUsed) {
+            close();
+        }
         for (int i = 0; i < variants.size(); i++) {
             Variant variant = variants.get(i);
             String writer = instances.get((i + 1) % instances.size()).label();
-            boolean isUsed = intoUsed && used.size() == variants.size();
             String label = variant.name() + ", restored at sequence " + sequence + " from " + writer
                     + (isUsed ? ", after other use" : "");
-            TestInstance instance = isUsed
-                    ? used.get(i).toRestoreAgain(label)
-                    : TestInstance.toRestore(variant, label, 8 * (variants.size() + i));
+            TestInstance instance = isUsed ? used.get(i).toRestoreAgain(label) : create(variant, label, i);
             FreezeTrack.Frozen frozen = instance.isFreezable() ? FreezeTrack.Frozen.of(instance) : null;
             if (isUsed && instance.isRevertible()) {
                 restoreMarked(instance, snapshot);
@@ -58,12 +62,33 @@ final class SnapshotExchange {
                 frozen.check("a restore");
             }
             requireSame(instances.get(i), snapshot, instance);
+            if (!isUsed && instance.isTransferable()) {
+                TestInstance taker = create(variant, label + ", then taken over", i);
+                if (taker.tryTakeOver(instance)) {
+                    requireSame(instances.get(i), snapshot, taker);
+                    // A node continues with either: the taker after an activation, and the donor after a rollback.
+                    instance = sequence % 2 == 0 ? taker : instance;
+                }
+            }
             restored.add(instance);
             count++;
         }
         used.clear();
         used.addAll(restored);
         return restored;
+    }
+
+    private TestInstance create(Variant variant, String label, int place) {
+        TestInstance instance = TestInstance.toRestore(variant, label, 8 * (variants.size() + place));
+        open.add(instance);
+        return instance;
+    }
+
+    /** Closes the restored instances. */
+    void close() {
+        List<TestInstance> closing = List.copyOf(open);
+        open.clear();
+        closing.forEach(TestInstance::close);
     }
 
     /** Restores into an instance that has rollback points, and checks that the restore drops them. */

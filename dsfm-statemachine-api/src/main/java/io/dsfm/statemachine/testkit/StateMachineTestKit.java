@@ -1,11 +1,11 @@
 package io.dsfm.statemachine.testkit;
 
+import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.Predicate;
@@ -51,6 +51,7 @@ public final class StateMachineTestKit {
     private final List<String> allowed = new ArrayList<>();
     private final List<StateMachineProvider> previous = new ArrayList<>();
     private final List<Path> previousJars = new ArrayList<>();
+    private final List<Invariant> invariants = new ArrayList<>();
     private boolean isInThisProcessOnly;
     private long seed = 1;
     private long count = DEFAULT_COUNT;
@@ -72,14 +73,10 @@ public final class StateMachineTestKit {
         return new StateMachineTestKit(List.of(providers), "");
     }
 
-    /** Tests all variants of an application that {@link ServiceLoader} finds, ordered by name. */
+    /** Tests all variants of an application that {@link ServiceLoader} finds, directly or through a variant source, ordered by name. */
     public static StateMachineTestKit discover(String application) {
-        List<StateMachineProvider> found = ServiceLoader.load(StateMachineProvider.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .filter(provider -> provider.application().equals(application))
-                .sorted(Comparator.comparing(StateMachineProvider::variant))
-                .toList();
-        return new StateMachineTestKit(found, application);
+        return new StateMachineTestKit(
+                Providers.of(application, Thread.currentThread().getContextClassLoader()), application);
     }
 
     /**
@@ -150,6 +147,16 @@ public final class StateMachineTestKit {
     }
 
     /**
+     * Checks a property of the state after each input or timer that changes it.
+     *
+     * @param holds receives an instance of the first variant, which it must not change; it may also throw
+     */
+    public StateMachineTestKit invariant(String name, Predicate<StateMachine> holds) {
+        invariants.add(new Invariant(name, holds));
+        return this;
+    }
+
+    /**
      * Exempts a member, class or package from the bytecode scan, such as {@code java.lang.System.nanoTime} or
      * {@code com.example.metrics}. Code outside the JDK may then also use files, sockets and threads in the child JVMs. Explain
      * in the test why it cannot affect results.
@@ -211,6 +218,7 @@ public final class StateMachineTestKit {
         if (variants.size() == 1) {
             variants.add(new Variant(variants.get(0).name() + "/again", providers.get(0), outputBytes));
         }
+        variants.set(0, variants.get(0).checking(invariants));
         TestKitReport report = prepare(variants, isInThisProcessOnly).execute();
         if (previous.isEmpty() && previousJars.isEmpty()) {
             int oldest = providers.get(0).minSpecificationVersion();

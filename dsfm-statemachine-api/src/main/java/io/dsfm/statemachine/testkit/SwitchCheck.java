@@ -1,6 +1,7 @@
 package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -10,7 +11,7 @@ import java.util.List;
  *
  * <p>Failure: a failed check throws {@link Mismatch}.
  */
-final class SwitchCheck {
+final class SwitchCheck implements AutoCloseable {
 
     /** The most inputs to execute between two switches. */
     private static final int INPUTS_MAX = 1_000;
@@ -22,6 +23,7 @@ final class SwitchCheck {
     private final long inputs;
     private final LogRunner log = new LogRunner(LogRunner.NO_REJECTIONS);
     private final TestInstance instance;
+    private final List<TestInstance> restarts = new ArrayList<>();
 
     /** The variant starts at the earlier version. */
     SwitchCheck(Variant variant, StepSource.Plan plan) {
@@ -43,6 +45,12 @@ final class SwitchCheck {
             checkUpgrade(restart(
                     "after a downgrade to version " + earlier + ", which must drop the state of version " + later));
         }
+    }
+
+    @Override
+    public void close() {
+        restarts.forEach(TestInstance::close);
+        instance.close();
     }
 
     private void checkRollback(TestInstance copy) {
@@ -75,6 +83,7 @@ final class SwitchCheck {
 
     private TestInstance restart(String when) {
         TestInstance restarted = TestInstance.toRestore(variant, variant.name() + ", restored " + when, 8);
+        restarts.add(restarted);
         restarted.restore(instance.snapshot());
         return restarted;
     }

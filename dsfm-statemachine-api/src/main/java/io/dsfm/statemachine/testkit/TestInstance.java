@@ -4,6 +4,8 @@ import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.TextFormat;
+import io.dsfm.statemachine.Transferable;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -16,7 +18,7 @@ import java.util.List;
  * Wraps one instance under test; every call to a state machine goes through this class. Arguments are overwritten or
  * invalidated after each call, which exposes a state machine that retains them.
  */
-final class TestInstance {
+final class TestInstance implements AutoCloseable {
 
     private static final byte POISON = (byte) 0xa5;
 
@@ -124,6 +126,7 @@ final class TestInstance {
         context.open(position, input.clientId());
         try {
             machine.execute(context, view, output);
+            throwIfFailed();
         } catch (Throwable e) {
             throw threw(
                     input.kind(),
@@ -144,12 +147,20 @@ final class TestInstance {
         context.open(position, InputContext.NO_CLIENT);
         try {
             machine.onTimer(context, timerId, output);
+            throwIfFailed();
         } catch (Throwable e) {
             throw threw(Mutation.NONE, e, "timer " + timerId);
         } finally {
             context.close();
         }
         endCall();
+    }
+
+    /** Treats a fallback output like the exception that it stands for. */
+    private void throwIfFailed() throws Throwable {
+        if (output.failure().isPresent()) {
+            throw output.failure().get();
+        }
     }
 
     byte[] query(byte[] query) {
@@ -249,6 +260,45 @@ final class TestInstance {
         readDigest();
     }
 
+    /** Continues with the state of another instance, if both can do that instantly, and returns whether it did. */
+    boolean tryTakeOver(TestInstance donor) {
+        if (!(machine instanceof Transferable taker && donor.machine instanceof Transferable giver)) {
+            return false;
+        }
+        try {
+            Object state = giver.state();
+            if (taker.plan(variant.version(), state) != Transferable.Takeover.INSTANT) {
+                return false;
+            }
+            taker.takeOver(variant.version(), state);
+        } catch (Throwable e) {
+            throw new Mismatch(Check.SNAPSHOT, label, "'" + label + "' failed to take over a state: " + e, e);
+        }
+        readDigest();
+        donor.requireUnchanged("a takeover by another instance");
+        return true;
+    }
+
+    boolean isTransferable() {
+        return machine instanceof Transferable;
+    }
+
+    @Override
+    public void close() {
+        close(label, machine);
+    }
+
+    /** Closes a machine that holds resources. */
+    static void close(String label, StateMachine machine) {
+        if (machine instanceof AutoCloseable resource) {
+            try {
+                resource.close();
+            } catch (Throwable e) {
+                throw new Mismatch(Check.EXCEPTION, label, "'" + label + "' threw on close(): " + e, e);
+            }
+        }
+    }
+
     void mark(long point) {
         try {
             ((Revertible) machine).mark(point);
@@ -286,7 +336,12 @@ final class TestInstance {
     /** The last output and the state's digest. */
     @Override
     public String toString() {
-        return output + ", digest " + hex(digest);
+        return output.format(format()) + ", digest " + hex(digest);
+    }
+
+    /** The format for failure messages. An application's own format may be the faulty part, but a library's is trusted. */
+    TextFormat format() {
+        return Providers.isHost(variant.provider()) ? variant.provider().textFormat() : TextFormat.HEXADECIMAL;
     }
 
     static String hex(long digest) {
@@ -302,7 +357,10 @@ final class TestInstance {
                     "'" + label + "' violated the Outputs contract: " + broken,
                     List.of(label + ": " + output));
         }
-        readDigest();
+        long before = digest;
+        if (readDigest() != before && !isRestored) {
+            variant.invariants().forEach(invariant -> invariant.check(label, machine));
+        }
     }
 
     private Mismatch threw(Mutation kind, Throwable e, String where) {

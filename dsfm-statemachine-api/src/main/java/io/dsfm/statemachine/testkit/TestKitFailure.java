@@ -29,7 +29,7 @@ public final class TestKitFailure extends AssertionError {
         REVERT,
         /** A query changes nothing, and all variants return the same answer. */
         QUERY,
-        /** No method throws. */
+        /** No method throws, and no output is {@linkplain io.dsfm.statemachine.Outputs#markFailed marked as failed}. */
         EXCEPTION,
         /** A truncated, padded or bit-flipped input gets the same reply from all variants. */
         MALFORMED_INPUT,
@@ -64,7 +64,9 @@ public final class TestKitFailure extends AssertionError {
         /** The provider's text format can format any bytes without throwing. */
         TEXT_FORMAT,
         /** Outputs and state do not depend on {@link io.dsfm.statemachine.InputContext#isReplay}. */
-        REPLAY
+        REPLAY,
+        /** Every state has the properties that were passed to {@link StateMachineTestKit#invariant}. */
+        INVARIANT
     }
 
     private final Check check;

@@ -23,8 +23,8 @@ record Trace(long[] digests, String failure, String last) {
         long[] digests = new long[steps.size()];
         int done = 0;
         String last = "";
-        try {
-            Execution execution = new Execution(List.of(variant), LogRunner.NO_REJECTIONS, Execution.Extent.MACHINES);
+        try (Execution execution =
+                new Execution(List.of(variant), LogRunner.NO_REJECTIONS, Execution.Extent.MACHINES)) {
             for (Step step : steps) {
                 listener.before(done);
                 digests[done] = execution.execute(step);

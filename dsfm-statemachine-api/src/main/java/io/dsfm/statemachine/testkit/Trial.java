@@ -33,7 +33,7 @@ record Trial(List<Variant> variants, Predicate<byte[]> isRejection) {
     /** The log position after one variant executes the steps, or at its first failure. */
     static Position positionAfter(List<Step> steps, Variant variant) {
         Execution execution = new Execution(List.of(variant), LogRunner.NO_REJECTIONS, Execution.Extent.MACHINES);
-        try {
+        try (execution) {
             steps.forEach(execution::execute);
         } catch (Mismatch mismatch) {
             // The caller wants the position of the failure.
@@ -45,8 +45,7 @@ record Trial(List<Variant> variants, Predicate<byte[]> isRejection) {
     Optional<Found> run(StepSource.Plan plan) {
         Position position = new Position();
         int at = -1;
-        try {
-            Execution execution = new Execution(variants, isRejection, Execution.Extent.SAMPLED);
+        try (Execution execution = new Execution(variants, isRejection, Execution.Extent.SAMPLED)) {
             StepSource source = new StepSource(plan);
             for (Step step = source.next(position.timestampNanos);
                     step != null;
@@ -65,8 +64,8 @@ record Trial(List<Variant> variants, Predicate<byte[]> isRejection) {
     Optional<Found> run(List<Step> steps) {
         int at = -1;
         Execution execution = null;
-        try {
-            execution = new Execution(variants, isRejection, Execution.Extent.ALL);
+        try (Execution opened = new Execution(variants, isRejection, Execution.Extent.ALL)) {
+            execution = opened;
             for (Step step : steps) {
                 at++;
                 execution.execute(step);

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  *
  * <p>Failure: every method throws {@link AssertionError} if the variants disagree, or if one throws or breaks the contract.
  */
-public final class TwoVariants {
+public final class TwoVariants implements AutoCloseable {
 
     private static final long CLIENT_ID = 7;
     private static final When NOW = new When(1, false, 0);
@@ -84,11 +84,21 @@ public final class TwoVariants {
     public void exchangeSnapshots() {
         byte[] snapshot = checked("snapshot", instances.get(0)::snapshot);
         requireEqual("snapshot", snapshot, checked("snapshot", instances.get(1)::snapshot));
-        instances = checked(
+        List<TestInstance> restored = checked(
                 "restore",
                 () -> instances.stream()
                         .map(instance -> restore(instance, snapshot))
                         .toList());
+        close();
+        instances = restored;
+    }
+
+    /** Closes the instances. This is needed only if they are {@link AutoCloseable}. */
+    @Override
+    public void close() {
+        List<TestInstance> closing = instances;
+        instances = List.of();
+        closing.forEach(TestInstance::close);
     }
 
     private static TestInstance instance(StateMachineProvider provider) {

@@ -154,6 +154,15 @@ final class UndoTrack {
         return outputs;
     }
 
+    /** Closes the copy that executes speculative entries, if there is one. */
+    void dropCopy() {
+        TestInstance dropped = copy;
+        copy = null;
+        if (dropped != null) {
+            dropped.close();
+        }
+    }
+
     private void sampleSnapshot(TestInstance instance) {
         if (budget.hasRemaining()) {
             byte[] snapshot = instance.snapshot();
@@ -167,7 +176,7 @@ final class UndoTrack {
      * mark.
      */
     void revert(int depth) {
-        copy = null;
+        dropCopy();
         if (!isTrying) {
             return;
         }
@@ -180,7 +189,7 @@ final class UndoTrack {
 
     /** Rolls back all speculative entries. */
     void settle() {
-        copy = null;
+        dropCopy();
         if (isTrying) {
             revert(tried.size());
             isTrying = false;

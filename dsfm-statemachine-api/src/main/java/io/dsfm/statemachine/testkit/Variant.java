@@ -2,6 +2,7 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.util.List;
 
 /**
  * A variant under test.
@@ -11,8 +12,15 @@ import io.dsfm.statemachine.StateMachineProvider;
  * @param outputBytesMax the output limit for one input
  * @param version the active version of its new instances
  * @param replays the inputs that its instances see as replayed
+ * @param invariants the properties to check in its instances
  */
-record Variant(String name, StateMachineProvider provider, int outputBytesMax, int version, Replays replays) {
+record Variant(
+        String name,
+        StateMachineProvider provider,
+        int outputBytesMax,
+        int version,
+        Replays replays,
+        List<Invariant> invariants) {
 
     /** The inputs for which {@link io.dsfm.statemachine.InputContext#isReplay} is true. */
     enum Replays {
@@ -28,7 +36,7 @@ record Variant(String name, StateMachineProvider provider, int outputBytesMax, i
 
     /** A variant that replays nothing. */
     Variant(String name, StateMachineProvider provider, int outputBytesMax, int version) {
-        this(name, provider, outputBytesMax, version, Replays.NONE);
+        this(name, provider, outputBytesMax, version, Replays.NONE, List.of());
     }
 
     /** A variant at its provider's own version. */
@@ -42,6 +50,17 @@ record Variant(String name, StateMachineProvider provider, int outputBytesMax, i
     }
 
     Variant replaying(Replays inputs) {
-        return new Variant(name, provider, outputBytesMax, version, inputs);
+        return new Variant(name, provider, outputBytesMax, version, inputs, invariants);
+    }
+
+    Variant checking(List<Invariant> properties) {
+        return new Variant(name, provider, outputBytesMax, version, replays, List.copyOf(properties));
+    }
+
+    /** Creates an instance to learn the class of the variant's machines. */
+    Class<?> machineClass() {
+        try (TestInstance instance = new TestInstance(this, 0)) {
+            return instance.machineClass();
+        }
     }
 }

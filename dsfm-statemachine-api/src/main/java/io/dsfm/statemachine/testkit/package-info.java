@@ -27,6 +27,8 @@
  *   <li><b>Earlier versions</b> that the variants also execute get the same checks in this JVM, beside the {@linkplain
  *       io.dsfm.statemachine.testkit.StateMachineTestKit#previousBuild(java.nio.file.Path) previous build} if there is
  *       one. So do the switch, its rollback and a downgrade.
+ *   <li><b>Takeover.</b> A {@link io.dsfm.statemachine.Transferable} machine gets the same state from another instance as
+ *       from a snapshot, and the other instance is unaffected.
  *   <li><b>Queries</b> change nothing.
  *   <li><b>Malformed inputs</b> (truncated, padded, bit-flipped or random) get the same reply from all variants. A
  *       separate run tries extreme lengths from 0 to 65,536 bytes, a node's default limit, and takes snapshots.
