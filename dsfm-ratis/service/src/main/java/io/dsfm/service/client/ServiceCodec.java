@@ -1,0 +1,194 @@
+package io.dsfm.service.client;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.google.protobuf.Message;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.service.Code;
+import io.dsfm.service.Rejection;
+import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.service.wire.GeneratedTypes;
+import io.dsfm.service.wire.Reply;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts between a service's messages and the bytes of {@code GroupClient} and {@code ResultStream}. Use it to read the
+ * result stream, to journal inputs, or to choose a release level.
+ *
+ * <p>Threading: thread-safe.
+ *
+ * <p>Failure: bytes that are not from this service cause {@link IllegalArgumentException}.
+ */
+public final class ServiceCodec {
+
+    private final Schema schema;
+    private final GeneratedTypes types;
+
+    private ServiceCodec(Class<?> proto, ServiceDescriptor service) {
+        schema = Schema.of(service, List.of(), List.of());
+        types = new GeneratedTypes(proto.getClassLoader());
+    }
+
+    /**
+     * Returns the codec for the only service in a .proto file.
+     *
+     * @param proto the file's outer class
+     */
+    public static ServiceCodec of(Class<?> proto) {
+        List<ServiceDescriptor> services = file(proto).getServices();
+        if (services.size() != 1) {
+            throw new IllegalArgumentException("expected exactly one service: proto=" + proto.getName() + ", found="
+                    + names(services) + "; choose among several with ServiceCodec.of(proto, name)");
+        }
+        return new ServiceCodec(proto, services.get(0));
+    }
+
+    /** Returns the codec for one of several services in a .proto file. */
+    public static ServiceCodec of(Class<?> proto, String name) {
+        FileDescriptor file = file(proto);
+        ServiceDescriptor service = file.findServiceByName(name);
+        if (service == null) {
+            throw new IllegalArgumentException(
+                    "unknown service: name='" + name + "', accepted: " + names(file.getServices()));
+        }
+        return new ServiceCodec(proto, service);
+    }
+
+    private static FileDescriptor file(Class<?> proto) {
+        String problem = "not the outer class of a .proto file: proto=" + proto.getName();
+        try {
+            if (proto.getMethod("getDescriptor").invoke(null) instanceof FileDescriptor file) {
+                return file;
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException(problem, e);
+        }
+        throw new IllegalArgumentException(problem);
+    }
+
+    private static List<String> names(List<ServiceDescriptor> services) {
+        return services.stream().map(ServiceDescriptor::getName).toList();
+    }
+
+    /**
+     * Encodes a command for {@code submit}, or a query for {@code query}.
+     *
+     * @param method the name of the rpc, such as {@code Transfer}
+     * @throws IllegalArgumentException if there is no such rpc, or if it takes another type
+     */
+    public byte[] encode(String method, Message request) {
+        requireType(method(method).getInputType(), request, "request", method);
+        return new Envelope(method, request.toByteArray()).encode();
+    }
+
+    /**
+     * Decodes the reply to a command, or the answer to a query.
+     *
+     * @throws RejectedException if the call was rejected
+     */
+    public <R extends Message> R reply(byte[] bytes, Class<R> type) {
+        return reply(bytes, GeneratedTypes.prototype(type), null);
+    }
+
+    /**
+     * Decodes the result of a command.
+     *
+     * @throws RejectedException if the call was rejected
+     */
+    public <R extends Message> Executed<R> executed(Result result, Class<R> type) {
+        return executed(result, GeneratedTypes.prototype(type));
+    }
+
+    /** Returns a result's events in order, except those whose types the .proto file and its imports do not declare. */
+    public List<Message> events(StreamResult result) {
+        return decode(result.events().stream().map(StreamResult.Event::payload));
+    }
+
+    /** Returns a result's events of one type, in order. */
+    public <E extends Message> List<E> events(StreamResult result, Class<E> type) {
+        return decode(result.events().stream().map(StreamResult.Event::payload), type);
+    }
+
+    /** Returns the event type for a {@code ResultFilter}. It is a hash, so other events may occasionally pass too. */
+    public static int eventType(Class<? extends Message> type) {
+        return Envelope.eventType(
+                GeneratedTypes.prototype(type).getDescriptorForType().getFullName());
+    }
+
+    ServiceDescriptor service() {
+        return schema.service();
+    }
+
+    <R extends Message> Executed<R> executed(Result result, R prototype) {
+        return new Executed<>(
+                reply(result.reply(), prototype, result),
+                decode(result.events().stream().map(Result.Event::payload)),
+                result);
+    }
+
+    <R extends Message> R reply(byte[] bytes, R prototype, @Nullable Result result) {
+        Reply reply = Reply.decode(ByteBuffer.wrap(bytes));
+        Code code = reply.code();
+        if (code != null) {
+            throw new RejectedException(reply.method(), code, reply.message(), result);
+        }
+        requireType(method(reply.method()).getOutputType(), prototype, "response", reply.method());
+        return GeneratedTypes.parse(prototype, reply.response());
+    }
+
+    private MethodDescriptor method(String name) {
+        MethodDescriptor method = schema.method(name);
+        if (method == null) {
+            throw new IllegalArgumentException("unknown method: name='" + name + "', accepted: " + methodNames());
+        }
+        return method;
+    }
+
+    List<String> methodNames() {
+        return service().getMethods().stream().map(MethodDescriptor::getName).toList();
+    }
+
+    private static void requireType(Descriptor expected, Message message, String role, String method) {
+        String found = message.getDescriptorForType().getFullName();
+        if (!found.equals(expected.getFullName())) {
+            throw new IllegalArgumentException("wrong " + role + " type: method=" + method + ", type=" + found
+                    + ", accepted: " + expected.getFullName());
+        }
+    }
+
+    private List<Message> decode(Stream<byte[]> payloads) {
+        List<Message> events = new ArrayList<>();
+        payloads.map(ServiceCodec::envelope).forEachOrdered(event -> {
+            Descriptor type = schema.message(event.name());
+            if (type != null) {
+                events.add(GeneratedTypes.parse(types.prototype(type), event.body()));
+            }
+        });
+        return List.copyOf(events);
+    }
+
+    static <E extends Message> List<E> decode(Stream<byte[]> payloads, Class<E> type) {
+        E prototype = GeneratedTypes.prototype(type);
+        return payloads.map(ServiceCodec::envelope)
+                .filter(event ->
+                        event.name().equals(prototype.getDescriptorForType().getFullName()))
+                .map(event -> GeneratedTypes.parse(prototype, event.body()))
+                .toList();
+    }
+
+    private static Envelope envelope(byte[] payload) {
+        try {
+            return Envelope.decode(ByteBuffer.wrap(payload));
+        } catch (Rejection e) {
+            throw new IllegalArgumentException("not the event of a service; check which application the group runs", e);
+        }
+    }
+}
