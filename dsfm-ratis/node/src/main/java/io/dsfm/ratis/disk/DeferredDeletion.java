@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * Moves the cost of deleting large files to a background thread. The files are held open while the caller deletes them,
  * so deletion only unlinks them. The slow part, freeing blocks and cached pages, happens when the background thread
  * closes them, with pauses that leave the disk to the Raft log.
- *
- * <p>Incremental truncation is not an option, because a backup or replay may still be reading the files.
  *
  * <p>Threading: any thread, one at a time.
  *
@@ -45,7 +44,23 @@ public final class DeferredDeletion implements AutoCloseable {
 
     private final List<FileChannel> channels = new ArrayList<>();
 
+    private @Nullable StepwiseTruncation truncation;
+
     private DeferredDeletion() {}
+
+    /** Like {@link #of}, for a file of any size, which is freed {@linkplain StepwiseTruncation in steps}. */
+    public static DeferredDeletion ofSnapshot(Path file) {
+        DeferredDeletion held = new DeferredDeletion();
+        try {
+            held.truncation = StepwiseTruncation.of(file);
+        } catch (IOException e) {
+            LOG.debug("cannot open file for truncation: file={}, {}", file, e.toString());
+        }
+        if (held.truncation == null) {
+            held.hold(file);
+        }
+        return held;
+    }
 
     /** Opens the files that are large enough to benefit. Delete them before calling {@link #close}. */
     public static DeferredDeletion of(List<Path> files) {
@@ -78,6 +93,19 @@ public final class DeferredDeletion implements AutoCloseable {
             FREEING.schedule(() -> free(channel), (i + 1) * pauseMillis, TimeUnit.MILLISECONDS);
         }
         channels.clear();
+        StepwiseTruncation pending = truncation;
+        truncation = null;
+        if (pending != null) {
+            FREEING.schedule(() -> free(pending), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private static void free(StepwiseTruncation truncation) {
+        try (FileChannel channel = truncation.channel()) {
+            truncation.run();
+        } catch (IOException e) {
+            LOG.debug("cannot truncate deleted file, freeing it at once: {}", e.toString());
+        }
     }
 
     private static void free(FileChannel channel) {

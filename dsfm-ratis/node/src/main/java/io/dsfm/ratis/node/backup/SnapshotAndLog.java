@@ -1,10 +1,9 @@
 package io.dsfm.ratis.node.backup;
 
-import static java.nio.file.StandardOpenOption.READ;
-
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.disk.StepwiseTruncation;
 import io.dsfm.ratis.node.log.RatisLogReader;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
@@ -133,9 +132,9 @@ final class SnapshotAndLog implements Closeable {
         SnapshotAndLog opened = null;
         try {
             if (isUsable && snapshot != null) {
-                file = FileChannel.open(snapshot.file(), READ);
                 SnapshotFile.verify(snapshot.file());
                 version = SnapshotFile.versionOf(snapshot.file());
+                file = StepwiseTruncation.openForReading(snapshot.file());
             }
             opened = isUsable ? new SnapshotAndLog(snapshot, file, version, log) : null;
             return opened;

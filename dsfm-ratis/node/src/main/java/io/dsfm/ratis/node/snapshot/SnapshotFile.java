@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.DataIdentity;
+import io.dsfm.ratis.disk.StepwiseTruncation;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -101,7 +102,7 @@ public final class SnapshotFile {
             throw new IOException("truncated: bytes=" + (contentBytes + TRAILER_BYTES));
         }
         CRC32C crc = new CRC32C();
-        try (InputStream stream = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+        try (InputStream stream = open(file)) {
             byte[] buffer = new byte[BUFFER_BYTES];
             for (long left = contentBytes; left > 0; ) {
                 int read = stream.read(buffer, 0, (int) Math.min(left, buffer.length));
@@ -148,9 +149,13 @@ public final class SnapshotFile {
     /** Verifies the file, then reads its content. */
     public static void read(Path file, Identity identity, Reader content) throws IOException {
         verify(file);
-        try (InputStream stream = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
+        try (InputStream stream = open(file)) {
             readVerified(stream, Files.size(file), identity, content);
         }
+    }
+
+    private static InputStream open(Path file) throws IOException {
+        return new BufferedInputStream(Channels.newInputStream(StepwiseTruncation.openForReading(file)), BUFFER_BYTES);
     }
 
     /**

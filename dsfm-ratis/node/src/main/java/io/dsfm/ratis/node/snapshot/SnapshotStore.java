@@ -202,7 +202,8 @@ public final class SnapshotStore implements StateMachineStorage {
         } finally {
             if (!isWritten) { // on a full disk, a partial file would take space from the log
                 // After a cancellation, an election may be waiting for this thread's instance.
-                try (DeferredDeletion held = DeferredDeletion.of(control.isCancelled() ? List.of(file) : List.of())) {
+                try (DeferredDeletion held =
+                        control.isCancelled() ? DeferredDeletion.ofSnapshot(file) : DeferredDeletion.of(List.of())) {
                     Files.deleteIfExists(file);
                 }
             }
@@ -276,7 +277,7 @@ public final class SnapshotStore implements StateMachineStorage {
         List<Stored> all = list();
         for (Stored old : all.subList(Math.min(kept, all.size()), all.size())) {
             // Deferred, so that the disk does not free the snapshot and the purged log at the same moment.
-            try (DeferredDeletion held = DeferredDeletion.of(List.of(old.file()))) {
+            try (DeferredDeletion held = DeferredDeletion.ofSnapshot(old.file())) {
                 Files.deleteIfExists(old.file());
             }
             Files.deleteIfExists(md5File(old.file()));
