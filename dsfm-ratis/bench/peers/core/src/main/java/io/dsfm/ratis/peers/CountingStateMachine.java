@@ -21,9 +21,9 @@ public final class CountingStateMachine {
     public static final int OUTPUT_LENGTH = 2 * Long.BYTES;
 
     /** The system property with the size of the table. */
-    static final String STATE_PROPERTY = "bench.state.mebibytes";
+    public static final String STATE_PROPERTY = "bench.state.mebibytes";
 
-    static final int STATE_MEBIBYTES = Integer.getInteger(STATE_PROPERTY, 0);
+    public static final int STATE_MEBIBYTES = Integer.getInteger(STATE_PROPERTY, 0);
 
     /** The number of requests applied, and a digest of them and of what they have read. */
     public record State(long count, long digest) {
@@ -68,6 +68,11 @@ public final class CountingStateMachine {
 
     public synchronized State state() {
         return new State(count, digest);
+    }
+
+    /** Returns the sum of the table, in a time that grows with its size. */
+    public synchronized long scan() {
+        return table.sum();
     }
 
     /** Writes a snapshot on the calling thread. */

@@ -27,6 +27,7 @@ public abstract sealed class TableProvider implements StateMachineProvider {
     static final String VERSION_PROPERTY = "bench.version";
     static final String PLAIN = "plain";
     static final String FROZEN = "frozen";
+    static final String SCANNING = "scanning";
 
     private TableProvider() {}
 
@@ -74,6 +75,27 @@ public abstract sealed class TableProvider implements StateMachineProvider {
         @Override
         public StateMachine create() {
             return new FreezableMachine();
+        }
+    }
+
+    /** Has a digest that reads the whole state. */
+    public static final class Scanning extends TableProvider {
+        /** For {@link java.util.ServiceLoader}. */
+        public Scanning() {}
+
+        @Override
+        public String variant() {
+            return SCANNING;
+        }
+
+        @Override
+        public StateMachine create() {
+            return new Machine() {
+                @Override
+                public long digest() {
+                    return Digest64.append(super.digest(), counter.scan());
+                }
+            };
         }
     }
 
