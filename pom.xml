@@ -69,6 +69,7 @@
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jackson.version>2.22.3</jackson.version>
         <jgrapht.version>1.5.2</jgrapht.version>
+        <jctools.version>4.0.7</jctools.version>
         <jspecify.version>1.0.1</jspecify.version>
         <logback.version>1.5.38</logback.version>
         <metrics.version>4.2.40</metrics.version>
@@ -124,8 +125,10 @@
         <error-prone.arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF ${error-prone.newer}</error-prone.arg>
         <error-prone.newer/>
 
-        <!-- Required by Agrona and Netty. The newer-jdk profile adds jvm.natives. -->
+        <!-- The launcher's options for applications that use Agrona. Tests run without them, unless their module sets
+             test.opens. The newer-jdk profile adds jvm.natives. -->
         <jvm.opens>--add-opens java.base/jdk.internal.misc=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/java.util.zip=ALL-UNNAMED</jvm.opens>
+        <test.opens/>
         <jvm.natives/>
         <!-- For short-lived JVMs, where C2 and GC threads cost more than they save: this halves the CPU time of cluster tests.
              The metaspace size avoids full collections during class loading. -->
@@ -311,6 +314,11 @@
                 <groupId>org.agrona</groupId>
                 <artifactId>agrona</artifactId>
                 <version>${agrona.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.jctools</groupId>
+                <artifactId>jctools-core</artifactId>
+                <version>${jctools.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.hdrhistogram</groupId>
@@ -551,7 +559,7 @@
                         <forkCount>${test.forks}</forkCount>
                         <useModulePath>false</useModulePath>
                         <runOrder>alphabetical</runOrder>
-                        <argLine>${jvm.opens} ${jvm.natives} ${test.jvm}</argLine>
+                        <argLine>${test.opens} ${jvm.natives} ${test.jvm}</argLine>
                         <includes>
                             <include>**/*Test.java</include>
                         </includes>
@@ -578,7 +586,7 @@
                         <useModulePath>false</useModulePath>
                         <runOrder>${it.order}</runOrder>
                         <!-- Nodes started by a test inherit these flags. -->
-                        <argLine>${jvm.opens} ${jvm.natives} ${jvm.short}</argLine>
+                        <argLine>${test.opens} ${jvm.natives} ${jvm.short}</argLine>
                         <systemPropertyVariables>
                             <dsfm.class-archive>${test.archive}</dsfm.class-archive>
                         </systemPropertyVariables>
@@ -895,7 +903,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- Options that JDK 17 does not know. Netty loads a native library; Agrona and Netty use sun.misc.Unsafe. -->
+            <!-- Options that JDK 17 does not know. Netty loads a native library; Netty and Protobuf use sun.misc.Unsafe. -->
             <id>newer-jdk</id>
             <activation>
                 <jdk>[23,)</jdk>

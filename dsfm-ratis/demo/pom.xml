@@ -23,6 +23,8 @@
         <test.forks>2</test.forks>
         <!-- Starts with DemoIT, the longest. -->
         <it.order>reversealphabetical</it.order>
+        <!-- For exchange-core. -->
+        <test.opens>${jvm.opens}</test.opens>
     </properties>
 
     <dependencies>

@@ -138,6 +138,10 @@
                                 <shadedPattern>io.dsfm.shaded.org.apache.ratis</shadedPattern>
                             </relocation>
                             <relocation>
+                                <pattern>org.jctools</pattern>
+                                <shadedPattern>io.dsfm.shaded.org.jctools</shadedPattern>
+                            </relocation>
+                            <relocation>
                                 <pattern>org.slf4j</pattern>
                                 <shadedPattern>io.dsfm.shaded.org.slf4j</shadedPattern>
                             </relocation>

@@ -22,6 +22,8 @@
         <java.module.name>io.dsfm.system</java.module.name>
         <maven.install.skip>true</maven.install.skip>
         <test.forks>2</test.forks>
+        <!-- For Agrona. -->
+        <test.opens>${jvm.opens}</test.opens>
     </properties>
 
     <dependencies>

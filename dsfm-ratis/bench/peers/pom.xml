@@ -26,6 +26,8 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
+        <!-- For Aeron and the other implementations. -->
+        <test.opens>${jvm.opens}</test.opens>
     </properties>
 
     <profiles>

@@ -50,6 +50,7 @@
                             <include>org.agrona:*</include>
                             <include>org.apache.ratis:*</include>
                             <include>org.hdrhistogram:*</include>
+                            <include>org.jctools:*</include>
                             <include>org.webjars.npm:*</include>
                         </includes>
                     </artifactSet>

@@ -114,13 +114,7 @@ final class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "java..",
-                    RATIS + "host",
-                    RATIS + "core",
-                    RATIS + "jar",
-                    "io.dsfm.statemachine",
-                    "org.agrona..",
-                    "org.jspecify..");
+                    "java..", RATIS + "host", RATIS + "core", RATIS + "jar", "io.dsfm.statemachine", "org.jspecify..");
 
     @ArchTest
     static final ArchRule jarKnowsTheApiOnly = classes()
@@ -360,13 +354,23 @@ final class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("io.netty.."));
 
+    /** Agrona's buffers and queues need {@code --add-opens}, which a program that embeds a node does not have. */
+    @ArchTest
+    static final ArchRule needsNoJvmFlag =
+            noClasses().should().dependOnClassesThat(resideInAPackage("org.agrona.concurrent.."));
+
+    /** Using this class replaces the program's default handler for uncaught exceptions. */
+    @ArchTest
+    static final ArchRule leavesUncaughtExceptionsToTheProgram =
+            noClasses().should().dependOnClassesThat().haveFullyQualifiedName("org.apache.ratis.util.ExitUtils");
+
     @ArchTest
     static final ArchRule threadKnowsNobody = classes()
             .that()
             .resideInAPackage(RATIS + "thread")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", RATIS + "thread", "org.agrona..", "org.jspecify..", "org.slf4j..");
+            .resideInAnyPackage("java..", RATIS + "thread", "org.jctools..", "org.jspecify..", "org.slf4j..");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =

@@ -189,7 +189,6 @@ final class ShadedJarsIT {
                 """.formatted(freePort(), clients, http));
 
         String output = workspace.java(
-                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
                 "-Ddsfm.no-warm-up=true",
                 "-cp",
                 own + ":" + path(workspace.incompatibleLibraries("slf4j"), classes) + ":" + dsfm,

@@ -47,9 +47,6 @@ final class DsfmProcesses implements AutoCloseable {
                 "-Xmx256m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "-cp",
                 JvmFlags.classPathForArchive() + File.pathSeparator + folder.resolve("services")));
         command.addAll(archiveFlags());

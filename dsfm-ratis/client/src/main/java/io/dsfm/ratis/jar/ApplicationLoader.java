@@ -21,17 +21,18 @@ import org.jspecify.annotations.Nullable;
 final class ApplicationLoader extends URLClassLoader {
 
     /** DSFM's libraries by package prefix, each with a class that all of its versions have. */
-    private static final Map<String, String> LIBRARIES = Map.of(
-            "com.codahale.metrics.", "MetricRegistry",
-            "com.fasterxml.jackson.", "core.JsonParser",
-            "com.google.protobuf.", "MessageLite",
-            "io.netty.", "util.Version",
-            "io.prometheus.metrics.", "model.snapshots.Labels",
-            "org.HdrHistogram.", "Histogram",
-            "org.agrona.", "DirectBuffer",
-            "org.apache.ratis.", "protocol.RaftPeer",
-            "org.snakeyaml.engine.", "v2.api.Load",
-            "picocli.", "CommandLine");
+    private static final Map<String, String> LIBRARIES = Map.ofEntries(
+            Map.entry("com.codahale.metrics.", "MetricRegistry"),
+            Map.entry("com.fasterxml.jackson.", "core.JsonParser"),
+            Map.entry("com.google.protobuf.", "MessageLite"),
+            Map.entry("io.netty.", "util.Version"),
+            Map.entry("io.prometheus.metrics.", "model.snapshots.Labels"),
+            Map.entry("org.HdrHistogram.", "Histogram"),
+            Map.entry("org.agrona.", "DirectBuffer"),
+            Map.entry("org.apache.ratis.", "protocol.RaftPeer"),
+            Map.entry("org.jctools.", "util.Pow2"),
+            Map.entry("org.snakeyaml.engine.", "v2.api.Load"),
+            Map.entry("picocli.", "CommandLine"));
 
     private static final String COMMANDS = "META-INF/services/io.dsfm.ratis.cli.CommandProvider";
 

@@ -16,14 +16,13 @@ import java.util.stream.Stream;
 public final class JvmFlags {
 
     /**
-     * Required by Agrona and Netty. The {@code dsfm} launcher sets them, but a parent such as a test JVM may not have
-     * them.
+     * For applications that use Agrona, as the {@code dsfm} launcher sets them. DSFM itself needs none.
      */
     private static final List<String> OPENS = Stream.of("jdk.internal.misc", "sun.nio.ch", "java.nio", "java.util.zip")
             .map(name -> "--add-opens=java.base/" + name + "=ALL-UNNAMED")
             .toList();
 
-    /** Also required from JDK {@value #NATIVES_SINCE} on. Older JVMs reject these flags. */
+    /** Silence warnings from JDK {@value #NATIVES_SINCE} on. Older JVMs reject these flags. */
     private static final List<String> NATIVES =
             List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
@@ -68,7 +67,7 @@ public final class JvmFlags {
                 .toList();
     }
 
-    /** Returns the flags that DSFM needs on this Java version. */
+    /** Returns the flags that a child JVM gets on this Java version. */
     public static List<String> required(int javaVersion) {
         return javaVersion < NATIVES_SINCE
                 ? OPENS

@@ -5,10 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.locks.LockSupport;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.MessageHandler;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
 
 /**
  * A link over {@link SharedMemory}. A receiver spins briefly, then blocks on the pipe from the other side, which writes
@@ -18,7 +14,7 @@ import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
  */
 final class MemoryLink implements Link {
 
-    /** Longer messages are fragmented, since a ring buffer record is limited to an eighth of the ring. */
+    /** Longer messages are fragmented, so that a message may be larger than the ring. */
     private static final int PART_BYTES = 64 << 10;
 
     private static final int PART = MessageType.values().length + 1;
@@ -37,32 +33,27 @@ final class MemoryLink implements Link {
 
     private static final int SPINS_PER_CLOCK_READ = 32;
 
-    private final OneToOneRingBuffer outgoing;
-    private final OneToOneRingBuffer incoming;
+    private final Ring outgoing;
+    private final Ring incoming;
     private final SleepFlag self;
     private final SleepFlag other;
     private final InputStream wakes;
     private final OutputStream waker;
-    private final UnsafeBuffer sent = new UnsafeBuffer(0, 0);
     private final byte[] wakeBytes = new byte[64];
     private final long spinNanos;
     private final int lengthMax;
-    private final MessageHandler handler = this::onRecord;
     /** The message being received. */
     private Message message = new Message();
 
-    private int lastCode;
     /** Whether a fragmented message is partly received. */
     private boolean isPartial;
-
-    private boolean isTooLong;
 
     private volatile long waits;
     private volatile boolean isEnded;
 
     private MemoryLink(
-            OneToOneRingBuffer outgoing,
-            OneToOneRingBuffer incoming,
+            Ring outgoing,
+            Ring incoming,
             SleepFlag self,
             SleepFlag other,
             InputStream wakes,
@@ -112,27 +103,25 @@ final class MemoryLink implements Link {
 
     @Override
     public boolean trySend(Message next) throws IOException {
-        sent.wrap(next.array());
-        return tryWrite(next.type().code, 0, next.length());
+        return tryWrite(next.type().code, next.array(), 0, next.length());
     }
 
     @Override
     public void send(Message next) throws IOException {
-        sent.wrap(next.array());
         int length = next.length();
         int offset = 0;
         for (; length - offset > PART_BYTES; offset += PART_BYTES) {
-            write(PART, offset, PART_BYTES);
+            write(PART, next.array(), offset, PART_BYTES);
         }
-        write(next.type().code, offset, length - offset);
+        write(next.type().code, next.array(), offset, length - offset);
     }
 
-    private void write(int code, int offset, int length) throws IOException {
-        if (tryWrite(code, offset, length)) {
+    private void write(int code, byte[] bytes, int offset, int length) throws IOException {
+        if (tryWrite(code, bytes, offset, length)) {
             return;
         }
         onWait();
-        while (!tryWrite(code, offset, length)) {
+        while (!tryWrite(code, bytes, offset, length)) {
             if (isEnded) {
                 throw ended();
             }
@@ -141,8 +130,8 @@ final class MemoryLink implements Link {
         onWait();
     }
 
-    private boolean tryWrite(int code, int offset, int length) throws IOException {
-        if (!outgoing.write(code, sent, offset, length)) {
+    private boolean tryWrite(int code, byte[] bytes, int offset, int length) throws IOException {
+        if (!outgoing.tryWrite(code, bytes, offset, length)) {
             return false;
         }
         if (other.tryWake()) {
@@ -157,33 +146,20 @@ final class MemoryLink implements Link {
         if (!isPartial) {
             message = into.begin(MessageType.DONE);
         }
-        int misses = 0;
-        while (misses < 2) { // the first read may consume only the padding at the end of the ring
-            if (incoming.read(handler, 1) == 0) {
-                misses++;
-                continue;
-            }
-            if (isTooLong) {
+        while (incoming.peek()) {
+            int length = incoming.length();
+            if (length < 0 || length > PART_BYTES || message.isTooLong(length, lengthMax)) {
                 throw new IOException("message too long: accepted: up to " + lengthMax + " bytes");
             }
-            misses = 0;
-            isPartial = lastCode == PART;
+            int start = message.extend(length);
+            incoming.take(message.array(), start);
+            isPartial = incoming.code() == PART;
             if (!isPartial) {
-                into.received(MessageType.of(lastCode));
+                into.received(MessageType.of(incoming.code()));
                 return true;
             }
         }
         return false;
-    }
-
-    private void onRecord(int code, MutableDirectBuffer buffer, int index, int length) {
-        isTooLong = length < 0 || length > buffer.capacity() - index || message.isTooLong(length, lengthMax);
-        if (isTooLong) {
-            return;
-        }
-        int start = message.extend(length);
-        buffer.getBytes(index, message.array(), start, length);
-        lastCode = code;
     }
 
     @Override

@@ -1,27 +1,30 @@
 package io.dsfm.ratis.host;
 
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.agrona.IoUtil;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
-import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * A file mapped by both a node and a host process: a page of control words and one ring buffer per direction. The
+ * A file mapped by both a node and a host process: control words and one ring buffer per direction. The
  * control words use the machine's native byte order.
  */
 final class SharedMemory {
 
     private static final int RING_BYTES = 1 << 20;
     private static final int PAGE = 4_096;
-    private static final int RING_SPACE = (RING_BYTES + RingBufferDescriptor.TRAILER_LENGTH + PAGE - 1) / PAGE * PAGE;
-    private static final int SIZE = PAGE + 2 * RING_SPACE;
+    private static final int RING_SPACE = RING_BYTES + PAGE;
+    /** The two control pages tell this layout from that of earlier versions, which had one. */
+    private static final int CONTROL_BYTES = 2 * PAGE;
+
+    private static final int SIZE = CONTROL_BYTES + 2 * RING_SPACE;
 
     /** Offsets of the control words. The two sleep flags are on separate cache lines. */
     private static final int NODE_SLEEPS = 128;
@@ -30,12 +33,12 @@ final class SharedMemory {
     private static final int HEAP_USED = 384;
     private static final int HEAP_MAX = 392;
 
+    private static final VarHandle LONGS = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
+
     private final MappedByteBuffer mapped;
-    private final UnsafeBuffer words;
 
     private SharedMemory(MappedByteBuffer mapped) {
         this.mapped = mapped;
-        this.words = new UnsafeBuffer(mapped, 0, PAGE);
     }
 
     /**
@@ -67,41 +70,50 @@ final class SharedMemory {
         }
     }
 
-    OneToOneRingBuffer toProcess() {
+    Ring toProcess() {
         return ring(0);
     }
 
-    OneToOneRingBuffer toNode() {
+    Ring toNode() {
         return ring(1);
     }
 
-    private OneToOneRingBuffer ring(int number) {
-        return new OneToOneRingBuffer(
-                new UnsafeBuffer(mapped, PAGE + number * RING_SPACE, RING_BYTES + RingBufferDescriptor.TRAILER_LENGTH));
+    private Ring ring(int number) {
+        return new Ring(mapped.slice(CONTROL_BYTES + number * RING_SPACE, RING_BYTES + Ring.TRAILER_BYTES));
     }
 
     SleepFlag node() {
-        return new SleepFlag(words, NODE_SLEEPS);
+        return new SleepFlag(mapped, NODE_SLEEPS);
     }
 
     SleepFlag process() {
-        return new SleepFlag(words, PROCESS_SLEEPS);
+        return new SleepFlag(mapped, PROCESS_SLEEPS);
     }
 
-    /** Unmaps the memory. Any later access crashes the JVM. */
+    /**
+     * Unmaps the memory. Any later access crashes the JVM. Java 17 has no public API for this, and waiting for the
+     * garbage collector could fill a container's small {@code /dev/shm}.
+     */
     void unmap() {
-        IoUtil.unmap(mapped);
+        try {
+            Class<?> unsafe = Class.forName("sun.misc.Unsafe");
+            Field instance = unsafe.getDeclaredField("theUnsafe");
+            instance.setAccessible(true);
+            unsafe.getMethod("invokeCleaner", ByteBuffer.class).invoke(instance.get(null), mapped);
+        } catch (ReflectiveOperationException e) {
+            // This JVM forbids it, so the garbage collector unmaps the memory.
+        }
     }
 
     void heap(long usedBytes, long maxBytes) {
-        words.putLong(HEAP_MAX, maxBytes);
-        words.putLongVolatile(HEAP_USED, usedBytes);
+        LONGS.set(mapped, HEAP_MAX, maxBytes);
+        LONGS.setVolatile(mapped, HEAP_USED, usedBytes);
     }
 
     /** Returns the host's heap usage in percent, or 0 before its first report. */
     int heapPercent() {
-        long used = words.getLongVolatile(HEAP_USED);
-        long max = words.getLong(HEAP_MAX);
+        long used = (long) LONGS.getVolatile(mapped, HEAP_USED);
+        long max = (long) LONGS.get(mapped, HEAP_MAX);
         return max == 0 ? 0 : (int) (used * 100 / max);
     }
 }

@@ -19,14 +19,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A running node: its Raft replica, its instances and its client port. {@link NodeState} describes its lifecycle.
- * Requires the JVM option {@code --add-opens
- * java.base/jdk.internal.misc=ALL-UNNAMED}.
  *
  * <p>Threading: any thread may call any method.
  *
@@ -130,7 +127,6 @@ public final class DsfmNode implements AutoCloseable {
         NodeConfig full = config.withInstances(config.fullInstances());
         InstalledBuilds builds = new InstalledBuilds(config, chosen, chosen.version(config));
         ProcessorCheck.check(config);
-        ExitUtils.disableSystemExit(); // otherwise Ratis's threads may call System.exit
         if (surroundings.clients().usesSockets()) {
             ListenCheck.check(config); // fail before creating anything that needs closing
         }

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.thread;
 
 import java.util.ArrayDeque;
-import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 
 /**
  * Tasks that an instance runs between entries, each once it has executed up to a given index.
@@ -16,7 +16,7 @@ public final class TaskQueue {
     /** A task that is due once {@code index} has been executed. */
     private record Waiting(long index, Runnable task) {}
 
-    private final ManyToOneConcurrentArrayQueue<Waiting> tasks = new ManyToOneConcurrentArrayQueue<>(WAITING_MAX);
+    private final MpscAtomicArrayQueue<Waiting> tasks = new MpscAtomicArrayQueue<>(WAITING_MAX);
     /** Dequeued, but not yet due. */
     private final ArrayDeque<Waiting> notDue = new ArrayDeque<>();
 
@@ -33,7 +33,7 @@ public final class TaskQueue {
             done++;
         }
         Waiting next;
-        while (done < TASKS_PER_TURN && (next = tasks.poll()) != null) {
+        while (done < TASKS_PER_TURN && (next = tasks.relaxedPoll()) != null) {
             if (next.index() > executedIndex) {
                 notDue.add(next);
             } else {

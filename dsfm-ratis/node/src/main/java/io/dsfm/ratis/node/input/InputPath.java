@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +65,7 @@ public final class InputPath {
     private final InFlightInput settingsChange = new InFlightInput();
     private final BooleanSupplier hasInputs = this::hasInputs;
 
-    private final ManyToOneConcurrentArrayQueue<PendingInput> waiting;
+    private final MpscAtomicArrayQueue<PendingInput> waiting;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
@@ -106,7 +106,7 @@ public final class InputPath {
         this.versions = new VersionBarrier(execution, nanoClock);
         this.timers = new TimerTrigger(execution, logTime);
         this.checkpoints = new Checkpoints(nanoClock);
-        this.waiting = new ManyToOneConcurrentArrayQueue<>(limits.pendingInputs());
+        this.waiting = new MpscAtomicArrayQueue<>(limits.pendingInputs());
         this.duty = new DutyThread(
                 "input-path",
                 this::doWork,
@@ -258,7 +258,7 @@ public final class InputPath {
     private @Nullable PendingInput poll() {
         PendingInput next = carried;
         if (next == null) {
-            return waiting.poll();
+            return waiting.relaxedPoll(); // poll would spin on a producer that was preempted
         }
         carried = null;
         return next;

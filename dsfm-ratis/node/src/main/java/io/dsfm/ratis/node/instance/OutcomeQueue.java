@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.QuarantineReason;
-import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
+import org.jctools.queues.atomic.SpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,10 +25,10 @@ public final class OutcomeQueue {
     /** The instance stopped, and produces nothing until it is rebuilt. */
     public record Failed(QuarantineReason reason) {}
 
-    private final OneToOneConcurrentArrayQueue<Object> queue;
+    private final SpscAtomicArrayQueue<Object> queue;
 
     OutcomeQueue(int capacity) {
-        queue = new OneToOneConcurrentArrayQueue<>(capacity);
+        queue = new SpscAtomicArrayQueue<>(capacity);
     }
 
     /** Returns false if the queue is full. */

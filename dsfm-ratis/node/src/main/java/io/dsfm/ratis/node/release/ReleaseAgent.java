@@ -22,12 +22,13 @@ import io.dsfm.ratis.thread.DutyThread;
 import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.statemachine.Digest64;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.agrona.concurrent.ManyToOneConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,7 +63,7 @@ public final class ReleaseAgent {
     private final HopTimes hops = new HopTimes();
     private final Consumer<EntryId> acknowledgements;
     private final DutyThread duty;
-    private final ManyToOneConcurrentLinkedQueue<Runnable> commands = new ManyToOneConcurrentLinkedQueue<>();
+    private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
     private final PendingQueries pendingQueries = new PendingQueries();
     private final Queries queries;
 

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.results;
 
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Response;
-import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
+import org.jctools.queues.atomic.SpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ final class StreamQueue {
     /** The state was restored, and results continue after {@code sequence}. */
     record Restart(long sequence, long chainDigest) {}
 
-    private final OneToOneConcurrentArrayQueue<Object> queue = new OneToOneConcurrentArrayQueue<>(RESULTS_MAX);
+    private final SpscAtomicArrayQueue<Object> queue = new SpscAtomicArrayQueue<>(RESULTS_MAX);
     /** Written by the producer. */
     private volatile long addedBytes;
     /** Written by the consumer. */
