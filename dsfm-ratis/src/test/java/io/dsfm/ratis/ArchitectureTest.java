@@ -189,6 +189,7 @@ final class ArchitectureTest {
             .resideInAnyPackage(
                     "java..",
                     RATIS + "http",
+                    RATIS + "thread",
                     RATIS + "tls",
                     RATIS + "wire",
                     "io.netty..",

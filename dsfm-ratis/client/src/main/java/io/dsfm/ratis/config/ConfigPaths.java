@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the paths in a configuration. A path is relative to the file, or to the working directory if it was given on
- * the command line.
+ * the command line or to a builder.
  *
  * @param node replaces {@code ${node}}
  */
@@ -23,7 +23,7 @@ record ConfigPaths(Path file, String node) {
             return null;
         }
         try {
-            Path beside = section.isFromCommandLine(key) ? Path.of("any") : file;
+            Path beside = section.isWithoutFile(key) ? Path.of("any") : file;
             return PathText.inFile(beside, text.replace("${node}", node));
         } catch (InvalidPathException e) {
             section.reject(key, text, accepted + ": " + e.getReason());

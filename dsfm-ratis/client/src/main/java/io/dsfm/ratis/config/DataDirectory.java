@@ -157,7 +157,10 @@ public final class DataDirectory implements AutoCloseable {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        try (FileChannel channel = FileChannel.open(file, READ, WRITE)) {
+        try (FileChannel channel = LockedFiles.open(file, READ, WRITE)) {
+            if (channel == null) {
+                return Optional.of(inUseHere(config));
+            }
             return tryLock(channel) ? Optional.empty() : Optional.of(inUse(config, channel));
         } catch (IOException e) {
             return Optional.empty(); // open() will report the error
@@ -199,7 +202,10 @@ public final class DataDirectory implements AutoCloseable {
     /** Locks the directory. The lock belongs to the channel, so the OS releases it however the process exits. */
     static FileChannel lock(NodeConfig config) throws IOException, ConfigException {
         Path file = config.dataDirectory().resolve(LOCK_FILE);
-        FileChannel channel = FileChannel.open(file, CREATE, READ, WRITE);
+        FileChannel channel = LockedFiles.open(file, CREATE, READ, WRITE);
+        if (channel == null) {
+            throw new ConfigException(inUseHere(config));
+        }
         boolean locked = false;
         try {
             locked = tryLock(channel);
@@ -221,6 +227,10 @@ public final class DataDirectory implements AutoCloseable {
                 config,
                 "is in use by another process" + holder(channel),
                 "a separate directory for each node; stop the other process first if it is the same node");
+    }
+
+    private static Problem inUseHere(NodeConfig config) {
+        return problem(config, "is already in use in this process", "a separate directory for each node");
     }
 
     private static boolean tryLock(FileChannel channel) throws IOException {

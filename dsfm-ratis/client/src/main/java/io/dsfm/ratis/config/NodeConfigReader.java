@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.nodes.Node;
 
 /**
  * Reads a {@link NodeConfig} from YAML. Keys are the hyphenated component names, and durations and sizes have units.
@@ -74,12 +75,29 @@ public final class NodeConfigReader {
     public static NodeConfig parse(String yaml, Path file, Overrides overrides) throws ConfigException {
         YamlProblems problems = new YamlProblems(file.toString(), yaml);
         YamlValues outside = new YamlValues(overrides, problems);
-        YamlSection root = new YamlSection("", YamlFile.compose(yaml, file), problems, outside);
+        return read(YamlFile.compose(yaml, file), file, overrides.needsNode(), problems, outside);
+    }
+
+    /**
+     * Reads a configuration from values by key, such as {@code members[0].node}, as if all were given with {@code --set}.
+     *
+     * @throws ConfigException if a key is unknown or missing, or a value is invalid
+     */
+    public static NodeConfig of(Map<String, String> values) throws ConfigException {
+        YamlProblems problems = new YamlProblems(ConfigValues.SOURCE, "");
+        YamlValues outside = new YamlValues(Overrides.NONE, problems);
+        return read(ConfigValues.compose(values, outside), Path.of(ConfigValues.SOURCE), true, problems, outside);
+    }
+
+    private static NodeConfig read(
+            @Nullable Node document, Path file, boolean needsNode, YamlProblems problems, YamlValues outside)
+            throws ConfigException {
+        YamlSection root = new YamlSection("", document, problems, outside);
 
         String group = root.text("group", NAME, NAME_RULE);
-        boolean isNamed = overrides.needsNode() || root.has("node");
-        String named =
-                isNamed ? root.text("node", NAME, root.has("node") ? NAME_RULE : NAME_RULE + NODE_SOURCES) : null;
+        boolean isNamed = needsNode || root.has("node");
+        String sources = root.has("node") || root.isWithoutFile("node") ? "" : NODE_SOURCES;
+        String named = isNamed ? root.text("node", NAME, NAME_RULE + sources) : null;
         Map<String, HostPort> external = new HashMap<>();
         Set<String> ids = new TreeSet<>();
         List<Member> members = members(root, ids, external);

@@ -31,7 +31,10 @@ public final class StoppedDirectory implements Closeable {
         if (!Files.exists(file)) {
             return Optional.of(new StoppedDirectory(null));
         }
-        FileChannel channel = FileChannel.open(file, READ);
+        FileChannel channel = LockedFiles.open(file, READ);
+        if (channel == null) {
+            return Optional.empty();
+        }
         boolean isHeld = false;
         try {
             isHeld = channel.tryLock(0, Long.MAX_VALUE, true) != null; // a shared lock needs no write access

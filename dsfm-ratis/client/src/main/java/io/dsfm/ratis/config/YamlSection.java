@@ -199,9 +199,10 @@ final class YamlSection {
         }
     }
 
-    /** Whether the value was given on the command line. */
-    boolean isFromCommandLine(String key) {
-        return problems.source(values.get(key)).equals(YamlValues.COMMAND_LINE);
+    /** Whether the value was given on the command line or to a builder. */
+    boolean isWithoutFile(String key) {
+        String source = problems.source(values.get(key));
+        return source.equals(YamlValues.COMMAND_LINE) || source.equals(ConfigValues.SOURCE);
     }
 
     /** Whether the key is present, with or without a value. */
@@ -348,11 +349,11 @@ final class YamlSection {
         if (node == null) {
             return null;
         }
-        if (node instanceof ScalarNode scalar && isFromCommandLine(key)) {
+        if (node instanceof ScalarNode scalar && isWithoutFile(key)) {
             node = new SequenceNode(
                     Tag.SEQ,
                     Arrays.stream(scalar.getValue().split(",", -1))
-                            .map(item -> outside.literal(item, YamlValues.COMMAND_LINE))
+                            .map(item -> outside.literal(item, problems.source(scalar)))
                             .toList(),
                     FlowStyle.FLOW);
         }

@@ -141,13 +141,19 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void refusesADirectoryInUseAndNamesTheProcess() throws Exception {
+    void refusesADirectoryInUseAndKeepsItLocked() throws Exception {
         try (DataDirectory directory = open("g", "n1", "counter", 1)) {
             assertRefused(
-                    () -> open("g", "n1", "counter", 1),
-                    "in use by another process, pid " + ProcessHandle.current().pid(),
-                    "a separate directory");
-            assertThat(directory.path().resolve("dsfm.lock")).isNotEmptyFile();
+                    () -> open("g", "n1", "counter", 1), "is already in use in this process", "a separate directory");
+            assertThat(StoppedDirectory.hold(directory.path())).isEmpty();
+            Path lock = directory.path().resolve("dsfm.lock");
+            Path locks = Path.of("/proc/locks");
+            if (Files.exists(locks)) {
+                assertThat(Files.readString(locks))
+                        .containsPattern(" " + ProcessHandle.current().pid() + " \\S+:"
+                                + Files.getAttribute(lock, "unix:ino") + " ");
+            }
+            assertThat(lock).isNotEmptyFile();
         }
         open("g", "n1", "counter", 1).close();
     }

@@ -27,7 +27,7 @@ final class StoppedDirectoryTest {
             assertThat(held).isNotNull();
             assertThatThrownBy(() -> DataDirectory.open(config, 1))
                     .isInstanceOf(ConfigException.class)
-                    .hasMessageContaining("is in use by another process");
+                    .hasMessageContaining("is already in use in this process");
         }
         DataDirectory.open(config, 1).close();
     }

@@ -120,7 +120,7 @@ public final class DeferredDeletion implements AutoCloseable {
 
     /** The executor's thread exits when idle. */
     private static ScheduledExecutorService freeing() {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, Daemons.named("free-files"));
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, Daemons.shared("free-files"));
         executor.setKeepAliveTime(1, TimeUnit.SECONDS);
         executor.allowCoreThreadTimeOut(true);
         return executor;

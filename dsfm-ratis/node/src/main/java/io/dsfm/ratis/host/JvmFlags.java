@@ -55,7 +55,17 @@ public final class JvmFlags {
     /** The system properties with which the command line sets up logging. */
     private static final List<String> LOGGING = List.of(OWN_LOG, "dsfm.log.level", "java.util.logging.config.class");
 
+    /** Explains a false result of {@link #canStartChild}. */
+    public static final String NO_CHILD =
+            "cannot start a child JVM, because DSFM is in a nested jar or on the module path, not on the class path";
+
     private JvmFlags() {}
+
+    /** Whether a child JVM would find DSFM's classes on {@link #classPath}. */
+    public static boolean canStartChild() {
+        String resource = JvmFlags.class.getName().replace('.', '/') + ".class";
+        return !JvmFlags.class.getModule().isNamed() && ClassLoader.getSystemResource(resource) != null;
+    }
 
     /** Returns the flags that give a host process this process's application and log level. */
     public static List<String> ofApplication() {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.http;
 
+import io.dsfm.ratis.thread.NodeThreads;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.netty.buffer.ByteBuf;
@@ -44,7 +45,7 @@ public final class HttpPort implements AutoCloseable {
 
     private final HttpSite site;
     private final @Nullable NodeTls tls;
-    private final EventLoopGroup eventLoop = SocketTransport.INSTANCE.eventLoops(1, "dsfm-http");
+    private final EventLoopGroup eventLoop = SocketTransport.INSTANCE.eventLoops(1, NodeThreads.name("dsfm-http"));
     private final HttpConnections connections = new HttpConnections();
     private final Channel server;
 

@@ -10,6 +10,7 @@ import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
 import io.dsfm.ratis.node.log.DiskFault;
+import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.thread.Fatal;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running node: its Raft replica, its instances and its client port. {@link NodeState} describes its lifecycle.
+ * To run a node inside a program, prefer {@code io.dsfm.ratis.embedded.EmbeddedNode}.
  *
  * <p>Threading: any thread may call any method.
  *
@@ -43,14 +45,22 @@ public final class DsfmNode implements AutoCloseable {
     private final NodeParts parts;
     private final Gateway gateway;
     private final NodeLifecycle lifecycle;
+    private final Fatal fatal;
+    private final Object closing = new Object();
 
     private DsfmNode(
-            NodeConfig config, DataDirectory directory, NodeParts parts, Gateway gateway, NodeLifecycle lifecycle) {
+            NodeConfig config,
+            DataDirectory directory,
+            NodeParts parts,
+            Gateway gateway,
+            NodeLifecycle lifecycle,
+            Fatal fatal) {
         this.config = config;
         this.directory = directory;
         this.parts = parts;
         this.gateway = gateway;
         this.lifecycle = lifecycle;
+        this.fatal = fatal;
     }
 
     /**
@@ -132,7 +142,7 @@ public final class DsfmNode implements AutoCloseable {
         }
         DataDirectory directory =
                 isJoining ? DataDirectory.join(config, builds.version()) : DataDirectory.open(config, builds.version());
-        NodeLifecycle lifecycle = new NodeLifecycle(config.node());
+        NodeLifecycle lifecycle = new NodeLifecycle(config.node(), config.group());
         Fatal fatal = (what, cause) -> {
             // During shutdown, one component may fail just because another is already closed.
             String why = DiskFault.explain(what, cause);
@@ -157,19 +167,20 @@ public final class DsfmNode implements AutoCloseable {
             parts = new NodeParts(lifecycle, stored, builds, surroundings, removed, fatal);
             Gateway gateway = parts.start();
             LOG.info(
-                    "node started: node={}, group={}, application={}, variants={}, release={}, clients={}",
+                    "node started: node={}, group={}, application={}, variants={}, release={}, clients={}, ratisGroup={}",
                     config.node(),
                     config.group(),
                     config.application(),
                     config.variants(),
                     config.release().name().toLowerCase(Locale.ROOT),
-                    config.self().clientAddress());
+                    config.self().clientAddress(),
+                    RatisSettings.groupId(config.group()));
             if (surroundings.clients().usesSockets()) {
                 ExposureCheck.warn(config);
             }
             ProcessorCheck.warn(config);
-            return new DsfmNode(config, directory, parts, gateway, lifecycle);
-        } catch (ConfigException | DamagedDataException | NodeStartException | RuntimeException e) {
+            return new DsfmNode(config, directory, parts, gateway, lifecycle, fatal);
+        } catch (ConfigException | DamagedDataException | NodeStartException | RuntimeException | Error e) {
             if (parts != null) {
                 parts.close();
             }
@@ -214,6 +225,16 @@ public final class DsfmNode implements AutoCloseable {
         }
     }
 
+    /** Returns a future that completes when {@link #awaitTermination} would return or throw. */
+    public CompletableFuture<Void> termination() {
+        return lifecycle.termination();
+    }
+
+    /** Fails the node as a fatal error would, for example after an uncaught exception on one of its threads. */
+    public void fail(String what, Throwable cause) {
+        fatal.onFatal(what, cause);
+    }
+
     /** The configuration with which this node was started. */
     public NodeConfig config() {
         return config;
@@ -227,6 +248,11 @@ public final class DsfmNode implements AutoCloseable {
     /** Whether this node passes its readiness check. */
     public boolean isReady() {
         return parts.readiness.ready().isHealthy();
+    }
+
+    /** Describes the node's role if it is ready, and otherwise why it is not. */
+    public String readiness() {
+        return parts.readiness.ready().reason();
     }
 
     /** Whether this node has nothing to do: it knows no leader, and has executed its whole log. */
@@ -249,9 +275,16 @@ public final class DsfmNode implements AutoCloseable {
 
     /**
      * Shuts down gracefully, in bounded time: transfers leadership if this node has it, and finishes work in progress.
+     * If another thread is already closing the node, waits for it.
      */
     @Override
     public void close() {
+        synchronized (closing) {
+            stop();
+        }
+    }
+
+    private void stop() {
         NodeState previous = lifecycle.beginStop();
         if (previous == null) {
             return;

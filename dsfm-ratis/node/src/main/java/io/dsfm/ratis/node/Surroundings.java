@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.MembersDigest;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.thread.NodeThreads;
 import io.dsfm.ratis.thread.Processors;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.wire.SharedLoops;
@@ -73,10 +74,11 @@ public record Surroundings(
 
     private static EventLoopGroup eventLoops(NodeConfig config) {
         int threads = eventLoops(Runtime.getRuntime().availableProcessors());
+        String name = NodeThreads.name(LOOPS_NAME);
         Runnable pause = config.threads().idle().pause();
         return pause == null
-                ? SocketTransport.INSTANCE.eventLoops(threads, LOOPS_NAME)
-                : SocketTransport.INSTANCE.eventLoops(threads, LOOPS_NAME, pause);
+                ? SocketTransport.INSTANCE.eventLoops(threads, name)
+                : SocketTransport.INSTANCE.eventLoops(threads, name, pause);
     }
 
     /** The number of event loops. On a small machine, a second one would only compete for cores. */

@@ -45,7 +45,7 @@ public final class DutyThread {
         this.atWake = atWake;
         this.pauseNanos = pauseNanos;
         this.onFailure = onFailure;
-        this.thread = new Thread(this::loop, name);
+        this.thread = new Thread(this::loop, NodeThreads.name(name));
     }
 
     public void start() {

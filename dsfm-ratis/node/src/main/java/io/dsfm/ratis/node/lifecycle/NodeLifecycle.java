@@ -26,6 +26,7 @@ public final class NodeLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
 
     private final String node;
+    private final String group;
     private final RateLimitedWarning repeats = new RateLimitedWarning();
     private final CompletableFuture<Void> termination = new CompletableFuture<>();
     private volatile NodeState state = NodeState.STARTING;
@@ -33,8 +34,9 @@ public final class NodeLifecycle {
     private int transfers;
 
     /** Starts in {@link NodeState#STARTING}. */
-    public NodeLifecycle(String node) {
+    public NodeLifecycle(String node, String group) {
         this.node = node;
+        this.group = group;
     }
 
     public NodeState state() {
@@ -125,7 +127,7 @@ public final class NodeLifecycle {
     }
 
     private void enter(NodeState target) {
-        String message = "node state changed: node=" + node + ", from=" + state + ", to=" + target;
+        String message = "node state changed: node=" + node + ", from=" + state + ", to=" + target + ", group=" + group;
         // A node that cannot win an election alternates between these two states indefinitely.
         boolean canRepeat = state == NodeState.FOLLOWER && target == NodeState.CANDIDATE
                 || state == NodeState.CANDIDATE && target == NodeState.FOLLOWER;

@@ -66,6 +66,9 @@ final class HostCommand {
 
     /** Returns the Java executable, options and class path, without the main class. */
     private static List<String> java(ProcessOptions options, boolean isBackground) throws IOException {
+        if (!JvmFlags.canStartChild()) {
+            throw new IOException(JvmFlags.NO_CHILD);
+        }
         Path java = options.java();
         Path home = java == null ? Path.of(System.getProperty("java.home")) : java;
         List<String> command = new ArrayList<>();

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.shadow;
 
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.host.JvmFlags;
 import io.dsfm.ratis.node.remote.SearchProcess;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.version.Findings;
@@ -37,6 +38,10 @@ final class CounterexampleSearch {
     }
 
     void start() {
+        if (!JvmFlags.canStartChild()) {
+            LOG.warn("differences will have no minimal counterexample: {}", JvmFlags.NO_CHILD);
+            return;
+        }
         thread.start();
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 final class NodeLifecycleTest {
 
-    private final NodeLifecycle lifecycle = new NodeLifecycle("n1");
+    private final NodeLifecycle lifecycle = new NodeLifecycle("n1", "g");
 
     private static List<NodeState> predecessors(NodeState target) {
         return Arrays.stream(NodeState.values())
@@ -62,9 +62,9 @@ final class NodeLifecycleTest {
 
             assertThat(logged.lines())
                     .containsExactly(
-                            "node state changed: node=n1, from=STARTING, to=FOLLOWER",
-                            "node state changed: node=n1, from=FOLLOWER, to=LEADER",
-                            "node state changed: node=n1, from=LEADER, to=CANDIDATE");
+                            "node state changed: node=n1, from=STARTING, to=FOLLOWER, group=g",
+                            "node state changed: node=n1, from=FOLLOWER, to=LEADER, group=g",
+                            "node state changed: node=n1, from=LEADER, to=CANDIDATE, group=g");
         }
     }
 
