@@ -1,38 +1,87 @@
 package io.dsfm.service.wire;
 
-import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
-import java.io.IOException;
+import java.util.List;
 
-/** Encodes equal messages as equal bytes. */
+/**
+ * Encodes equal messages as equal bytes, with any version of Protobuf and of the message's type.
+ *
+ * <p>Canonical bytes are ordinary Protobuf: fields in the order of their numbers, with unknown fields among them, map
+ * entries in the order of their keys, the shortest varints, and one NaN. The content of an {@code Any} is canonical
+ * too if the outermost message's file declares or imports its type.
+ *
+ * <p>The library's bytes are usually canonical already, which one {@link WireScan} confirms.
+ */
 public final class Canonical {
+
+    /** How many levels of messages a request may contain. A map entry is a level, and so is an Any's content. */
+    public static final int REQUEST_DEPTH_MAX = 64;
+
+    /** How many levels of messages a row, reply, event or timer may contain. The library parses 100. */
+    public static final int DEPTH_MAX = 96;
 
     private Canonical() {}
 
-    /** Returns the canonical bytes. */
+    /**
+     * Returns the canonical bytes.
+     *
+     * @throws Rejection if the message is nested too deeply to be parsed again
+     * @throws IllegalArgumentException if it lacks a required field, or has an unknown field that contradicts its type
+     */
     public static byte[] encode(Message message) {
-        byte[] bytes = new byte[message.getSerializedSize()];
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-        out.useDeterministicSerialization();
         try {
-            message.writeTo(out);
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
+            return Rewriter.canonical(Layout.of(message), libraryBytes(message), Origin.LIBRARY, 0);
+        } catch (MalformedException e) {
+            String problem = "cannot encode " + nameOf(message) + ": " + e.getMessage();
+            if (e.isTooDeep()) {
+                throw new Rejection(Code.RESOURCE_EXHAUSTED, problem);
+            }
+            throw new IllegalArgumentException(problem, e);
         }
-        return bytes;
     }
 
-    /** Parses a request, or rejects it. */
-    @SuppressWarnings("unchecked")
+    /**
+     * Parses a request. Its maps iterate in the order of their keys. The library sees only validated, canonical bytes,
+     * so neither the result nor a rejection's text depends on its version.
+     *
+     * @throws Rejection if the bytes are not a valid message of the prototype's type
+     */
+    @SuppressWarnings("unchecked") // a message's parser returns the message's class
     public static <M extends Message> M parseRequest(M prototype, byte[] bytes) {
         try {
-            return (M) prototype.getParserForType().parseFrom(bytes);
-        } catch (IOException e) {
-            throw new Rejection(
-                    Code.INVALID_ARGUMENT,
-                    "malformed " + prototype.getDescriptorForType().getFullName());
+            byte[] canonical = Rewriter.canonical(Layout.of(prototype), bytes, Origin.CLIENT, 0);
+            return (M) prototype.getParserForType().parseFrom(canonical);
+        } catch (MalformedException e) {
+            throw new Rejection(Code.INVALID_ARGUMENT, "malformed " + nameOf(prototype) + ": " + e.getMessage());
+        } catch (InvalidProtocolBufferException e) {
+            throw new Rejection(Code.INVALID_ARGUMENT, "malformed " + nameOf(prototype));
         }
+    }
+
+    private static byte[] libraryBytes(Message message) throws MalformedException {
+        try {
+            return message.toByteArray();
+        } catch (StackOverflowError e) {
+            // Stack sizes differ between nodes. Those that do not overflow must give the same answer.
+            if (isDeeperThan(message, DEPTH_MAX)) {
+                throw MalformedException.tooDeep(DEPTH_MAX);
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isDeeperThan(Object value, int levels) {
+        if (value instanceof Message message) {
+            return levels < 0
+                    || message.getAllFields().values().stream().anyMatch(field -> isDeeperThan(field, levels - 1));
+        }
+        return value instanceof List<?> list && list.stream().anyMatch(element -> isDeeperThan(element, levels));
+    }
+
+    private static String nameOf(Message message) {
+        return message.getDescriptorForType().getFullName();
     }
 }

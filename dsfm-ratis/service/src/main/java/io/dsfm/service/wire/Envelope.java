@@ -16,7 +16,6 @@ import java.util.zip.CRC32;
  * @param name the method's name in an input or query; the message's full name in an event or timer
  * @param body the encoded message; do not modify it
  */
-@SuppressWarnings("ArrayRecordComponent")
 public record Envelope(String name, byte[] body) {
 
     /** Bounds the names that rejections repeat. */

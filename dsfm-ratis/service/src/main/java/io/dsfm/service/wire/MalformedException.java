@@ -5,7 +5,22 @@ final class MalformedException extends Exception {
 
     private static final long serialVersionUID = 1;
 
+    private final boolean isTooDeep;
+
     MalformedException(String problem) {
+        this(problem, false);
+    }
+
+    private MalformedException(String problem, boolean isTooDeep) {
         super(problem, null, false, false);
+        this.isTooDeep = isTooDeep;
+    }
+
+    static MalformedException tooDeep(int depthMax) {
+        return new MalformedException("messages are nested more than " + depthMax + " levels deep", true);
+    }
+
+    boolean isTooDeep() {
+        return isTooDeep;
     }
 }

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param code why the call was rejected, or null if it succeeded
  * @param message the rejection's message; empty if the call succeeded
  */
-@SuppressWarnings("ArrayRecordComponent")
 public record Reply(
         String method, byte[] response, @Nullable Code code, String message) {
 
