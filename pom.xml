@@ -77,6 +77,7 @@
         <netty.version>4.2.18.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
         <prometheus.version>1.10.0</prometheus.version>
+        <gson.version>2.13.1</gson.version>
         <protobuf.version>4.36.2</protobuf.version>
         <ratis.version>3.3.0</ratis.version>
         <slf4j.version>2.0.20</slf4j.version>
@@ -289,6 +290,17 @@
                 <groupId>com.google.protobuf</groupId>
                 <artifactId>protobuf-java-util</artifactId>
                 <version>${protobuf.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.google.code.gson</groupId>
+                <artifactId>gson</artifactId>
+                <version>${gson.version}</version>
+            </dependency>
+            <dependency>
+                <!-- Gson and protobuf-java-util ask for different versions. -->
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_annotations</artifactId>
+                <version>2.38.0</version>
             </dependency>
             <dependency>
                 <groupId>info.picocli</groupId>

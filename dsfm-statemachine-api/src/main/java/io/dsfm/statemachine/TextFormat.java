@@ -11,8 +11,7 @@ import java.util.Map;
  * <p>Threading: must be immutable; called from any thread.
  *
  * <p>Failure: the {@code parse} methods throw {@link IllegalArgumentException} with a one-line message that names the
- * bad value and what is accepted. The {@code format} methods and {@link #eventFields} must not throw, whatever the
- * bytes.
+ * bad value and what is accepted. The other methods must not throw, whatever the bytes.
  */
 public interface TextFormat {
 
@@ -56,9 +55,20 @@ public interface TextFormat {
 
     /**
      * Returns an event's fields by name and in order, for JSON output. Values are strings, {@link Integer}s,
-     * {@link Long}s, booleans, or maps of such values. The map is empty if the event is only opaque bytes.
+     * {@link Long}s, {@link Double}s, booleans, null, or maps or lists of such values. The map is empty if the event is
+     * only opaque bytes.
      */
     default Map<String, Object> eventFields(int type, ByteBuffer event) {
+        return Map.of();
+    }
+
+    /** Like {@link #eventFields}, for a reply. */
+    default Map<String, Object> replyFields(ByteBuffer reply) {
+        return Map.of();
+    }
+
+    /** Like {@link #eventFields}, for the answer to a query. */
+    default Map<String, Object> answerFields(ByteBuffer answer) {
         return Map.of();
     }
 

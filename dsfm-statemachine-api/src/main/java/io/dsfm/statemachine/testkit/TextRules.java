@@ -46,6 +46,7 @@ final class TextRules {
         }
         write("formatInput", input.bytes(), format::formatInput);
         write("formatReply", instance.output().replyBytes(), format::formatReply);
+        write("replyFields", instance.output().replyBytes(), reply -> fields(format.replyFields(reply)));
         instance.output().forEachEvent((event, type) -> {
             byte[] bytes = new byte[event.remaining()];
             event.get(bytes);
@@ -57,6 +58,8 @@ final class TextRules {
         if (isMalformed) {
             write("formatReply", input.bytes(), format::formatReply);
             write("formatAnswer", input.bytes(), format::formatAnswer);
+            write("replyFields", input.bytes(), reply -> fields(format.replyFields(reply)));
+            write("answerFields", input.bytes(), answer -> fields(format.answerFields(answer)));
             types.forEach(type -> writeEvent(type, input.bytes()));
         }
     }
@@ -72,18 +75,24 @@ final class TextRules {
         if (fields == null) {
             return null;
         }
-        fields.forEach((name, value) -> {
-            if (value instanceof Map<?, ?> part) {
-                fields(part);
-            } else if (!(value instanceof String
-                    || value instanceof Integer
-                    || value instanceof Long
-                    || value instanceof Boolean)) {
-                throw new IllegalArgumentException("unsupported field value: name='" + name + "', value=" + value
-                        + ", accepted: String, Integer, Long, Boolean, a map of these");
-            }
-        });
+        fields.forEach(TextRules::checkValue);
         return fields.toString();
+    }
+
+    private static void checkValue(Object name, Object value) {
+        if (value instanceof Map<?, ?> part) {
+            part.forEach(TextRules::checkValue);
+        } else if (value instanceof List<?> list) {
+            list.forEach(element -> checkValue(name, element));
+        } else if (!(value == null
+                || value instanceof String
+                || value instanceof Integer
+                || value instanceof Long
+                || value instanceof Double
+                || value instanceof Boolean)) {
+            throw new IllegalArgumentException("unsupported field value: name='" + name + "', value=" + value
+                    + ", accepted: String, Integer, Long, Double, Boolean, null, a map or list of these");
+        }
     }
 
     private interface Writer {

@@ -241,7 +241,7 @@ final class InjectedStatesTest {
                 new TextFormat() {
                     @Override
                     public Map<String, Object> eventFields(int type, ByteBuffer event) {
-                        return Map.of("part", Map.of("value", 1.5));
+                        return Map.of("part", Map.of("values", List.of(1.5, new byte[1])));
                     }
                 });
     }

@@ -43,6 +43,16 @@ record JarTextFormat(TextFormat format, ContextLoader contextLoader) implements 
     }
 
     @Override
+    public Map<String, Object> replyFields(ByteBuffer reply) {
+        return contextLoader.call(() -> format.replyFields(reply));
+    }
+
+    @Override
+    public Map<String, Object> answerFields(ByteBuffer answer) {
+        return contextLoader.call(() -> format.answerFields(answer));
+    }
+
+    @Override
     public String formatEventType(int type) {
         return contextLoader.call(() -> format.formatEventType(type));
     }

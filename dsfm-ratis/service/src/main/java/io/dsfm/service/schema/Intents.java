@@ -1,15 +1,136 @@
 package io.dsfm.service.schema;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.VersionDifference;
+import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.Intent;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Classifies differences between versions. */
+/**
+ * Decides whether the schemas of two versions explain a difference between their outputs. The rules are symmetric,
+ * because the earlier version is the active one, which in a downgrade is the newer.
+ */
 public final class Intents {
 
     private Intents() {}
 
-    /** Classifies a difference. */
+    /** Classifies a difference. One that the schemas do not explain is {@link Intent#UNINTENDED}. */
     public static Intent of(VersionDifference difference, Schema earlier, Schema later) {
-        return Intent.UNINTENDED;
+        Given before = difference.earlier();
+        Given after = difference.later();
+        if (difference.isTimer()) {
+            if (hasOwnTimers(earlier, later)
+                    && after.events().isEmpty()
+                    && after.timers().isEmpty()) {
+                return Intent.INTENDED; // the later version has no handler, so it has also missed the writes
+            }
+        } else {
+            String name = methodName(difference.input());
+            if (name != null && isCommand(earlier.method(name)) != isCommand(later.method(name))) {
+                return Intent.INTENDED;
+            }
+        }
+        try {
+            SharedFields shared = new SharedFields(earlier, later);
+            return (difference.isTimer() || haveEqualReplies(before, after, shared))
+                            && haveEqualEvents(before, after, shared)
+                    ? ofTimers(before.timers(), after.timers(), earlier, later)
+                    : Intent.UNINTENDED;
+        } catch (Rejection | IllegalArgumentException e) {
+            return Intent.UNINTENDED; // not the output of a service
+        }
+    }
+
+    private static boolean haveEqualReplies(Given before, Given after, SharedFields shared) {
+        Reply one = Reply.decode(ByteBuffer.wrap(before.reply()));
+        Reply other = Reply.decode(ByteBuffer.wrap(after.reply()));
+        if (!one.method().equals(other.method()) || one.code() != other.code()) {
+            return false;
+        }
+        MethodDescriptor method = shared.earlier().method(one.method());
+        if (method == null || !isCommand(method)) {
+            return true; // both rejected the call, with a text that may list their methods
+        }
+        return one.message().equals(other.message())
+                && shared.areEqual(method.getOutputType().getFullName(), one.response(), other.response());
+    }
+
+    private static boolean haveEqualEvents(Given before, Given after, SharedFields shared) {
+        List<Envelope> ones = sharedEvents(before, shared.earlier(), shared.later());
+        List<Envelope> others = sharedEvents(after, shared.later(), shared.earlier());
+        return ones.size() == others.size()
+                && IntStream.range(0, ones.size())
+                        .allMatch(i -> ones.get(i).name().equals(others.get(i).name())
+                                && shared.areEqual(
+                                        ones.get(i).name(),
+                                        ones.get(i).body(),
+                                        others.get(i).body()));
+    }
+
+    private static List<Envelope> sharedEvents(Given output, Schema own, Schema other) {
+        return output.events().stream()
+                .map(event -> Envelope.decode(ByteBuffer.wrap(event.bytes())))
+                .filter(event -> own.message(event.name()) == null || other.message(event.name()) != null)
+                .toList();
+    }
+
+    /**
+     * A timer change does not tell its message type, so a version with timer types of its own may have any additional
+     * changes. They use up timer ids, which shifts all later ones. Such a difference is therefore not contained.
+     */
+    private static Intent ofTimers(List<TimerChange> before, List<TimerChange> after, Schema earlier, Schema later) {
+        if (before.equals(after)) {
+            return Intent.INTENDED_AND_CONTAINED;
+        }
+        boolean isExplained = hasOwnTimers(earlier, later)
+                ? hasOwnTimers(later, earlier) || extendsChanges(before, after)
+                : hasOwnTimers(later, earlier) && extendsChanges(after, before);
+        return isExplained ? Intent.INTENDED : Intent.UNINTENDED;
+    }
+
+    /** Whether {@code more} consists of the changes in {@code fewer}, in order, and at least one other. */
+    private static boolean extendsChanges(List<TimerChange> more, List<TimerChange> fewer) {
+        Iterator<TimerChange> candidates = more.iterator();
+        for (TimerChange change : fewer) {
+            boolean isFound = false;
+            while (!isFound && candidates.hasNext()) {
+                TimerChange candidate = candidates.next();
+                isFound = candidate.isScheduled() == change.isScheduled()
+                        && (change.isScheduled()
+                                ? candidate.deadlineNanos() == change.deadlineNanos()
+                                : candidate.timerId() == change.timerId());
+            }
+            if (!isFound) {
+                return false;
+            }
+        }
+        return more.size() > fewer.size();
+    }
+
+    private static boolean hasOwnTimers(Schema own, Schema other) {
+        List<String> others =
+                other.timers().stream().map(Descriptor::getFullName).toList();
+        return own.timers().stream().anyMatch(timer -> !others.contains(timer.getFullName()));
+    }
+
+    private static boolean isCommand(@Nullable MethodDescriptor method) {
+        return method != null && !Schema.isQuery(method);
+    }
+
+    private static @Nullable String methodName(byte[] input) {
+        try {
+            return Envelope.decode(ByteBuffer.wrap(input)).name();
+        } catch (Rejection e) {
+            return null;
+        }
     }
 }

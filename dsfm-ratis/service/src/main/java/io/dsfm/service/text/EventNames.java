@@ -1,0 +1,68 @@
+package io.dsfm.service.text;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.statemachine.TextFormat;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Names the 16-bit event types of a service. Any of its messages may be an event. If several hash to one type, a filter
+ * cannot tell them apart, so that type's name lists them all: {@code Opened+Closed}.
+ */
+final class EventNames {
+
+    private final Schema schema;
+    private final Map<String, Long> usesOfName;
+    private final Map<Integer, List<Descriptor>> byType;
+
+    EventNames(Schema schema) {
+        this.schema = schema;
+        List<Descriptor> messages = schema.messages().stream()
+                .filter(type -> !type.getFile().getName().equals("google/protobuf/descriptor.proto"))
+                .toList();
+        this.usesOfName = messages.stream().collect(groupingBy(Descriptor::getName, counting()));
+        this.byType = messages.stream().collect(groupingBy(type -> Envelope.eventType(type.getFullName())));
+    }
+
+    /** Returns the simple name, or the full name if the simple one is ambiguous. */
+    String of(Descriptor type) {
+        return usesOfName.getOrDefault(type.getName(), 0L) == 1 ? type.getName() : type.getFullName();
+    }
+
+    String format(int type) {
+        List<Descriptor> messages = byType.get(type);
+        return messages == null
+                ? Integer.toString(type)
+                : messages.stream().map(this::of).collect(joining("+"));
+    }
+
+    int parse(String text) {
+        if (text.matches("[0-9]+")) {
+            return TextFormat.HEXADECIMAL.parseEventType(text);
+        }
+        for (Map.Entry<Integer, List<Descriptor>> entry : byType.entrySet()) {
+            int type = entry.getKey();
+            boolean isNamed = entry.getValue().stream()
+                    .anyMatch(message -> text.equals(of(message)) || text.equals(message.getFullName()));
+            if (text.equals(format(type)) || (isNamed && entry.getValue().size() == 1)) {
+                return type;
+            }
+            if (isNamed) {
+                throw new IllegalArgumentException("'" + text + "' shares event type " + type
+                        + " with another message, accepted: " + format(type) + ", which selects them all");
+            }
+        }
+        throw new IllegalArgumentException("unknown event type: text='" + JsonSyntax.excerpt(text) + "', accepted: "
+                + schema.messages().stream()
+                        .filter(type -> !type.getFullName().startsWith("google.protobuf."))
+                        .map(type -> of(type) + ", ")
+                        .collect(joining())
+                + "0 to 65535");
+    }
+}

@@ -1,0 +1,40 @@
+package io.dsfm.service.text;
+
+import com.google.protobuf.Descriptors.Descriptor;
+
+/** How Protobuf's JSON mapping writes a message type. */
+enum JsonForm {
+    /** An object with one member for each field. */
+    FIELDS,
+    /** An object with the content's type and fields. */
+    ANY,
+    /** The bare value of its only field. */
+    WRAPPER,
+    /** A string, which {@code JsonFormat} converts. */
+    STRING,
+    /** Free-form JSON, which {@code JsonFormat} converts. */
+    STRUCT;
+
+    /** The member that names the type of an {@code Any}'s content. */
+    static final String TYPE = "@type";
+
+    /** The member that holds, in hexadecimal, the fields that the schema does not know. */
+    static final String UNKNOWN = "@unknown";
+
+    static JsonForm of(Descriptor type) {
+        return switch (type.getFile().getName()) {
+            case "google/protobuf/any.proto" -> ANY;
+            case "google/protobuf/wrappers.proto" -> WRAPPER;
+            case "google/protobuf/timestamp.proto",
+                    "google/protobuf/duration.proto",
+                    "google/protobuf/field_mask.proto" -> STRING;
+            case "google/protobuf/struct.proto" -> STRUCT;
+            default -> FIELDS;
+        };
+    }
+
+    /** Returns the full name at the end of an {@code Any}'s type URL. */
+    static String typeName(String url) {
+        return url.substring(url.lastIndexOf('/') + 1);
+    }
+}
