@@ -19,8 +19,8 @@ public interface MigrationContext {
     <K, V extends Message> Table<K, V> table(String name, Keys<K> keys, V prototype);
 
     /**
-     * Deletes all rows of a table, whether or not this version declares it. The name stays bound to its key and row
-     * types, since an earlier version may be activated again.
+     * Deletes all rows of a table. If this version does not declare the table, a later one may reuse its name with other
+     * types. An earlier version that is activated again finds the table empty.
      */
     void drop(String name);
 

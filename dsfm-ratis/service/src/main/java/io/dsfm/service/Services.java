@@ -1,5 +1,6 @@
 package io.dsfm.service;
 
+import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.List;
 
@@ -15,7 +16,7 @@ public final class Services {
      *     handler
      */
     public static List<StateMachineProvider> variants(Class<?> service) {
-        throw new UnsupportedOperationException("the runtime is not there yet: " + service);
+        return List.copyOf(ServiceProvider.of(service));
     }
 
     /**
@@ -25,6 +26,14 @@ public final class Services {
      * @throws IllegalArgumentException as {@link #variants} does, or if the engine is not on the class path
      */
     public static StateMachineProvider variant(Class<?> service, String name) {
-        throw new UnsupportedOperationException("the runtime is not there yet: " + service + name);
+        List<ServiceProvider> all = ServiceProvider.of(service);
+        return all.stream()
+                .filter(provider ->
+                        provider.engine().equals(name) || provider.variant().equals(name))
+                .findFirst()
+                .orElseThrow(
+                        () -> new IllegalArgumentException("unknown storage engine: name='" + name + "', accepted: "
+                                + all.stream().map(ServiceProvider::engine).toList()
+                                + (name.equals("disk") ? "; add the dependency dsfm-service-disk" : "")));
     }
 }

@@ -1,0 +1,153 @@
+package io.dsfm.service.runtime;
+
+import com.google.protobuf.Message;
+import io.dsfm.service.Context;
+import io.dsfm.service.wire.Canonical;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.statemachine.Digest64;
+import io.dsfm.statemachine.InputContext;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.helpers.NOPLogger;
+
+/** The {@link Context} of a service object, reused for every call. */
+final class CallContext implements Context {
+
+    private static final Duration LAST_DEADLINE = Duration.ofNanos(Long.MAX_VALUE);
+
+    private final Definition definition;
+    private final Access access;
+    private final SystemTables system;
+    private final Effects effects;
+    private final StableRandom random = new StableRandom(this::requireCall);
+    private final Map<String, Integer> eventTypes = new HashMap<>();
+    private long timestampNanos;
+    private long clientId;
+    private long sequence;
+    private boolean isReplay;
+
+    CallContext(Definition definition, Access access, SystemTables system, Effects effects) {
+        this.definition = definition;
+        this.access = access;
+        this.system = system;
+        this.effects = effects;
+    }
+
+    void onInput(InputContext input) {
+        timestampNanos = input.timestampNanos();
+        clientId = input.clientId();
+        sequence = input.sequence();
+        isReplay = input.isReplay();
+        random.seed(Digest64.append(sequence, timestampNanos));
+    }
+
+    @Override
+    public Instant now() {
+        requireCall();
+        return Instant.ofEpochSecond(0, timestampNanos);
+    }
+
+    @Override
+    public long clientId() {
+        requireCall();
+        return clientId;
+    }
+
+    @Override
+    public long sequence() {
+        requireCall();
+        return sequence;
+    }
+
+    @Override
+    public long nextId() {
+        requireCall();
+        return system.nextId();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        requireCall();
+        return random;
+    }
+
+    @Override
+    public Logger log() {
+        requireCall();
+        return isReplay ? NOPLogger.NOP_LOGGER : definition.log();
+    }
+
+    @Override
+    public void emit(Message event) {
+        requireCall();
+        String name = Objects.requireNonNull(event, "the event is null")
+                .getDescriptorForType()
+                .getFullName();
+        effects.event(eventType(name), new Envelope(name, Canonical.encode(event)).encode());
+    }
+
+    @Override
+    public long schedule(Instant deadline, Message timer) {
+        requireCall();
+        Objects.requireNonNull(deadline, "the deadline is null");
+        return scheduleAfter(0, Duration.ofSeconds(deadline.getEpochSecond(), deadline.getNano()), timer);
+    }
+
+    @Override
+    public long schedule(Duration delay, Message timer) {
+        requireCall();
+        return scheduleAfter(timestampNanos, Objects.requireNonNull(delay, "the delay is null"), timer);
+    }
+
+    @Override
+    public boolean cancel(long timerId) {
+        requireCall();
+        if (system.removeTimer(timerId) == null) {
+            return false;
+        }
+        effects.cancel(timerId);
+        return true;
+    }
+
+    private long scheduleAfter(long startNanos, Duration delay, Message timer) {
+        String type = Objects.requireNonNull(timer, "the timer is null")
+                .getDescriptorForType()
+                .getFullName();
+        long id = system.addTimer(type, Canonical.encode(timer));
+        effects.schedule(id, deadlineNanos(startNanos, delay));
+        return id;
+    }
+
+    /** Limits a deadline to the range of log time, which is from 1970 to 2262. */
+    private static long deadlineNanos(long startNanos, Duration delay) {
+        if (delay.compareTo(LAST_DEADLINE.minusNanos(startNanos)) >= 0) {
+            return Long.MAX_VALUE;
+        }
+        return delay.compareTo(Duration.ofNanos(-startNanos)) <= 0 ? 0 : startNanos + delay.toNanos();
+    }
+
+    private int eventType(String name) {
+        Integer type = eventTypes.get(name);
+        if (type == null) {
+            if (definition.schema().message(name) == null) {
+                throw new IllegalArgumentException("unknown event type: type=" + name + "; declare it in "
+                        + definition.schema().service().getFile().getName() + ", or import its file there");
+            }
+            type = Envelope.eventType(name);
+            eventTypes.put(name, type);
+        }
+        return type;
+    }
+
+    private void requireCall() {
+        if (!access.isIn(Access.Phase.COMMAND)) {
+            throw new IllegalStateException(
+                    "a Context can be used only during a command or timer handler, and only on its thread");
+        }
+    }
+}

@@ -1,0 +1,189 @@
+package io.dsfm.service.runtime;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Descriptors.GenericDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.dsfm.service.Service;
+import io.dsfm.service.State;
+import io.dsfm.service.schema.Catalog;
+import io.dsfm.service.schema.Schema;
+import io.dsfm.service.store.HeapStore;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A service class that has been checked against its .proto file.
+ *
+ * <p>Threading: immutable.
+ *
+ * @param firstCatalog the encoded catalog of a new state; do not modify it
+ */
+@SuppressWarnings("ArrayRecordComponent")
+record Definition(
+        Service service,
+        Constructor<?> constructor,
+        Handlers handlers,
+        Schema schema,
+        byte[] firstCatalog,
+        Logger log) {
+
+    private static final Pattern APPLICATION = Pattern.compile("[a-z0-9-]{1,64}");
+    /** Leaves room for the engine's name in the name of a variant. */
+    private static final Pattern IMPLEMENTATION = Pattern.compile("[a-z0-9-]{0,48}");
+
+    private static final int OUTPUT_BYTES_MIN = 1024;
+    private static final int OUTPUT_BYTES_MAX = 16 << 20;
+
+    /** Checks a class, and throws an {@link IllegalArgumentException} that lists all its problems. */
+    static Definition of(Class<?> type) {
+        Service service = type.getAnnotation(Service.class);
+        if (service == null) {
+            throw invalid(type, List.of("the class has no @Service annotation"), null);
+        }
+        List<String> problems = new ArrayList<>();
+        checkAttributes(service, problems);
+        ServiceDescriptor descriptor = findService(service, problems);
+        Handlers handlers = descriptor == null ? null : new Handlers(type, descriptor);
+        if (handlers != null) {
+            problems.addAll(handlers.problems());
+        }
+        Constructor<?> constructor = findConstructor(type, problems);
+        if (descriptor == null || handlers == null || constructor == null) {
+            throw invalid(type, problems, null);
+        }
+        // Only running the constructor shows which tables it declares.
+        List<Schema.TableType> tables;
+        try (Rows rows = new Rows(HeapStore::new)) {
+            Declarations declarations = new Declarations(rows, new Access());
+            construct(constructor, declarations);
+            tables = declarations.types();
+        } catch (IllegalArgumentException e) {
+            problems.add(Objects.requireNonNull(e.getMessage()));
+            throw invalid(type, problems, e.getCause());
+        }
+        if (!problems.isEmpty()) {
+            throw invalid(type, problems, null);
+        }
+        List<Descriptor> timers = handlers.timers().values().stream()
+                .map(timer -> timer.request().getDescriptorForType())
+                .toList();
+        Schema schema = Schema.of(descriptor, tables, timers);
+        return new Definition(
+                service, constructor, handlers, schema, Catalog.of(schema).encode(), LoggerFactory.getLogger(type));
+    }
+
+    Class<?> type() {
+        return constructor.getDeclaringClass();
+    }
+
+    /** Creates a service object whose tables are in {@code rows}. */
+    Object newService(Rows rows, Access access) {
+        Declarations declarations = new Declarations(rows, access);
+        Object created = construct(constructor, declarations);
+        access.leave();
+        if (!declarations.types().equals(schema.tables())) {
+            throw invalid(type(), List.of("the constructor does not always declare the same tables"), null);
+        }
+        return created;
+    }
+
+    private static Object construct(Constructor<?> constructor, State state) {
+        try {
+            return constructor.newInstance(state);
+        } catch (ReflectiveOperationException e) {
+            Throwable cause = e instanceof InvocationTargetException thrown ? thrown.getTargetException() : e;
+            if (cause instanceof VirtualMachineError error) {
+                throw error;
+            }
+            throw new IllegalArgumentException("the constructor failed: " + cause, cause);
+        }
+    }
+
+    private static void checkAttributes(Service service, List<String> problems) {
+        if (!APPLICATION.matcher(service.application()).matches()) {
+            problems.add("invalid @Service attribute: application='" + service.application()
+                    + "', accepted: 1 to 64 characters from a-z, 0-9 and '-'");
+        }
+        if (!IMPLEMENTATION.matcher(service.implementation()).matches()) {
+            problems.add("invalid @Service attribute: implementation='" + service.implementation()
+                    + "', accepted: up to 48 characters from a-z, 0-9 and '-'");
+        }
+        if (service.version() < 1) {
+            problems.add("invalid @Service attribute: version=" + service.version() + ", accepted: from 1");
+        }
+        if (service.outputBytes() < OUTPUT_BYTES_MIN || service.outputBytes() > OUTPUT_BYTES_MAX) {
+            problems.add("invalid @Service attribute: outputBytes=" + service.outputBytes() + ", accepted: "
+                    + OUTPUT_BYTES_MIN + " to " + OUTPUT_BYTES_MAX);
+        }
+    }
+
+    private static @Nullable ServiceDescriptor findService(Service service, List<String> problems) {
+        FileDescriptor file = fileOf(service.proto());
+        if (file == null) {
+            problems.add("invalid @Service attribute: proto=" + service.proto().getName()
+                    + ", accepted: the outer class that protoc generates for the service's file");
+            return null;
+        }
+        List<ServiceDescriptor> found = file.getServices().stream()
+                .filter(candidate -> service.name().isEmpty()
+                        || candidate.getName().equals(service.name())
+                        || candidate.getFullName().equals(service.name()))
+                .toList();
+        if (found.size() == 1) {
+            return found.get(0);
+        }
+        problems.add(
+                file.getServices().isEmpty()
+                        ? file.getName() + " declares no service"
+                        : "@Service must name one of the services in " + file.getName() + ": name='" + service.name()
+                                + "', accepted: "
+                                + file.getServices().stream()
+                                        .map(ServiceDescriptor::getName)
+                                        .toList());
+        return null;
+    }
+
+    private static @Nullable FileDescriptor fileOf(Class<?> proto) {
+        try {
+            return proto.getMethod("getDescriptor").invoke(null) instanceof GenericDescriptor descriptor
+                    ? descriptor.getFile()
+                    : null;
+        } catch (NoSuchMethodException e) {
+            return null;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("cannot read the descriptor of " + proto.getName(), e);
+        }
+    }
+
+    private static @Nullable Constructor<?> findConstructor(Class<?> type, List<String> problems) {
+        if (Modifier.isAbstract(type.getModifiers())
+                || (type.isMemberClass() && !Modifier.isStatic(type.getModifiers()))) {
+            problems.add("the class must be concrete, and static if it is nested");
+            return null;
+        }
+        try {
+            Constructor<?> constructor = type.getDeclaredConstructor(State.class);
+            constructor.trySetAccessible();
+            return constructor;
+        } catch (NoSuchMethodException e) {
+            problems.add("the constructor is missing; expected: public " + type.getSimpleName() + "(State state)");
+            return null;
+        }
+    }
+
+    private static IllegalArgumentException invalid(Class<?> type, List<String> problems, @Nullable Throwable cause) {
+        return new IllegalArgumentException(
+                "invalid service " + type.getName() + ":" + (problems.size() == 1 ? " " : "\n  ")
+                        + String.join("\n  ", problems),
+                cause);
+    }
+}

@@ -1,0 +1,194 @@
+package io.dsfm.service.runtime;
+
+import com.google.protobuf.Message;
+import io.dsfm.service.Code;
+import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.Canonical;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import java.io.IOException;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One service object on one set of rows. Calls its handlers, each input as a transaction.
+ *
+ * <pre>
+ * the handler returns              commit; publish the reply, events and timer changes
+ * it throws a Rejection            undo; reply with the rejection
+ * it throws a JVM or storage error propagate, which stops the instance
+ * it throws anything else          undo; mark the output as failed; reply INTERNAL
+ * </pre>
+ */
+final class Dispatcher {
+
+    private final Definition definition;
+    private final Rows rows;
+    private final Access access = new Access();
+    private final SystemTables system;
+    private final Effects effects;
+    private final CallContext context;
+    private final Failures failures;
+    private final Object service;
+
+    Dispatcher(Definition definition, Rows rows) {
+        int outputBytesMax = definition.service().outputBytes();
+        this.definition = definition;
+        this.rows = rows;
+        this.system = new SystemTables(rows, definition.handlers().timers());
+        this.effects = new Effects(outputBytesMax);
+        this.context = new CallContext(definition, access, system, effects);
+        this.failures = new Failures(definition.log(), outputBytesMax);
+        this.service = definition.newService(rows, access);
+    }
+
+    Rows rows() {
+        return rows;
+    }
+
+    Object service() {
+        return service;
+    }
+
+    void execute(InputContext input, ByteBuffer bytes, Outputs outputs) {
+        context.onInput(input);
+        rows.begin();
+        String method = "";
+        byte[] reply;
+        try {
+            Envelope envelope = Envelope.decode(bytes);
+            Handler handler = definition.handlers().rpc(envelope.name());
+            if (handler == null) {
+                reply = failures.unknownMethod(envelope.name());
+            } else {
+                method = handler.name();
+                reply = respond(handler, envelope.body());
+            }
+        } catch (Rejection rejection) {
+            undo();
+            reply = failures.rejected(method, rejection);
+        } catch (Throwable thrown) {
+            fail(thrown, outputs);
+            reply = failures.failedInput(method, input.sequence());
+        }
+        rows.commit();
+        outputs.reply(reply);
+        effects.publish(outputs);
+    }
+
+    void onTimer(InputContext input, long timerId, Outputs outputs) {
+        // The node has already removed the timer, so its row is deleted in a transaction of its own.
+        rows.begin();
+        SystemTables.Timer timer = system.removeTimer(timerId);
+        rows.commit();
+        if (timer == null) {
+            outputs.markFailed(new IllegalStateException("a timer fired that is not pending: timerId=" + timerId));
+            return;
+        }
+        Handler handler = timer.handler();
+        context.onInput(input);
+        rows.begin();
+        try {
+            call(handler, handler.request().getParserForType().parseFrom(timer.message()));
+            effects.requireRoomFor(0);
+        } catch (Rejection rejection) {
+            undo();
+            if (!input.isReplay()) {
+                failures.logRejectedTimer(handler.name(), input.sequence(), rejection);
+            }
+        } catch (Throwable thrown) {
+            fail(thrown, outputs);
+        }
+        rows.commit();
+        effects.publish(outputs);
+    }
+
+    byte[] query(ByteBuffer bytes) {
+        return query(bytes, failures::logFailedQuery);
+    }
+
+    byte[] query(ByteBuffer bytes, BiConsumer<String, Throwable> onFailure) {
+        rows.requireUsable();
+        String method = "";
+        try {
+            Envelope envelope = Envelope.decode(bytes);
+            Handler handler = definition.handlers().rpc(envelope.name());
+            if (handler == null) {
+                return failures.unknownMethod(envelope.name());
+            }
+            method = handler.name();
+            if (!handler.isQuery()) {
+                throw new Rejection(
+                        Code.INVALID_ARGUMENT,
+                        "the method is a command, not a query: method=" + method + "; submit it as an input");
+            }
+            return respond(handler, envelope.body());
+        } catch (Rejection rejection) {
+            rows.requireUsable();
+            return failures.rejected(method, rejection);
+        } catch (Throwable thrown) {
+            Failures.throwIfFatal(thrown);
+            rows.requireUsable();
+            onFailure.accept(method, thrown);
+            return failures.failedQuery(method);
+        }
+    }
+
+    /** Runs the migration method, if there is one, and returns the catalog after it. Its writes cannot be undone. */
+    byte[] migrate(int fromVersion, byte[] catalog) throws IOException {
+        MethodHandle migration = definition.handlers().migration();
+        if (migration == null) {
+            return catalog;
+        }
+        Migrator migrator = new Migrator(definition.schema(), catalog, rows, system);
+        access.enter(Access.Phase.MIGRATION);
+        try (migrator) {
+            migration.invoke(service, fromVersion, migrator);
+        } catch (Throwable thrown) {
+            Failures.throwIfFatal(thrown);
+            rows.requireUsable();
+            throw new IOException("the migration failed: fromVersion=" + fromVersion + ", cause=" + thrown, thrown);
+        } finally {
+            access.leave();
+        }
+        rows.requireUsable();
+        return migrator.catalog();
+    }
+
+    private byte[] respond(Handler handler, byte[] request) throws Throwable {
+        Message response = call(handler, Canonical.parseRequest(handler.request(), request));
+        if (response == null) {
+            throw new IllegalStateException("the handler returned null: method=" + handler.name()
+                    + "; return a response, or throw a Rejection");
+        }
+        byte[] reply = Reply.ok(handler.name(), Canonical.encode(response)).encode();
+        effects.requireRoomFor(reply.length);
+        return reply;
+    }
+
+    private @Nullable Message call(Handler handler, Message request) throws Throwable {
+        access.enter(handler.isQuery() ? Access.Phase.QUERY : Access.Phase.COMMAND);
+        try {
+            Message response = handler.call(service, request, context);
+            rows.requireUsable();
+            return response;
+        } finally {
+            access.leave();
+        }
+    }
+
+    private void fail(Throwable thrown, Outputs outputs) {
+        Failures.throwIfFatal(thrown);
+        undo();
+        outputs.markFailed(thrown);
+    }
+
+    private void undo() {
+        effects.clear();
+        rows.undo();
+    }
+}

@@ -1,0 +1,90 @@
+package io.dsfm.service.runtime;
+
+import io.dsfm.service.Code;
+import io.dsfm.service.Rejection;
+import io.dsfm.statemachine.Outputs;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The events and timer changes of a transaction, held back until it commits. Counts their size as a node does. */
+final class Effects {
+
+    private sealed interface Effect {
+        void publish(Outputs outputs);
+    }
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Event(int type, byte[] bytes) implements Effect {
+        @Override
+        public void publish(Outputs outputs) {
+            outputs.event(type, bytes);
+        }
+    }
+
+    private record Scheduled(long timerId, long deadlineNanos) implements Effect {
+        @Override
+        public void publish(Outputs outputs) {
+            outputs.scheduleTimer(timerId, deadlineNanos);
+        }
+    }
+
+    private record Cancelled(long timerId) implements Effect {
+        @Override
+        public void publish(Outputs outputs) {
+            outputs.cancelTimer(timerId);
+        }
+    }
+
+    private static final int EVENT_HEADER_BYTES = 8;
+    private static final int SCHEDULED_BYTES = 17;
+    private static final int CANCELLED_BYTES = 9;
+
+    private final int bytesMax;
+    private final List<Effect> effects = new ArrayList<>();
+    /** Includes what did not fit, so that the call is rejected even if the handler catches the rejection. */
+    private long sizeBytes;
+
+    Effects(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    void event(int type, byte[] bytes) {
+        add(new Event(type, bytes), EVENT_HEADER_BYTES + (long) bytes.length);
+    }
+
+    void schedule(long timerId, long deadlineNanos) {
+        add(new Scheduled(timerId, deadlineNanos), SCHEDULED_BYTES);
+    }
+
+    void cancel(long timerId) {
+        add(new Cancelled(timerId), CANCELLED_BYTES);
+    }
+
+    /** Throws a {@link Rejection} unless the effects and a reply of this size fit into one output. */
+    void requireRoomFor(int replyBytes) {
+        if (sizeBytes + replyBytes > bytesMax) {
+            throw new Rejection(
+                    Code.RESOURCE_EXHAUSTED,
+                    "the response, events and timer changes of the call are too large: accepted: up to " + bytesMax
+                            + " bytes; request less, or raise @Service(outputBytes) and limits.output-bytes");
+        }
+    }
+
+    void publish(Outputs outputs) {
+        for (int i = 0; i < effects.size(); i++) {
+            effects.get(i).publish(outputs);
+        }
+        clear();
+    }
+
+    void clear() {
+        effects.clear();
+        sizeBytes = 0;
+    }
+
+    private void add(Effect effect, long bytes) {
+        sizeBytes += bytes;
+        requireRoomFor(0);
+        effects.add(effect);
+    }
+}

@@ -1,0 +1,116 @@
+package io.dsfm.service.runtime;
+
+import io.dsfm.service.Code;
+import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.Reply;
+import java.io.IOError;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import org.slf4j.Logger;
+
+/**
+ * Decides what becomes of a call that throws.
+ *
+ * <p>Determinism: a reply never contains an exception's text, which may differ between JVMs.
+ */
+final class Failures {
+
+    private static final int CAUSES_MAX = 64;
+    private static final int MESSAGE_BYTES_MAX = 4096;
+    private static final int UNKNOWN_NAME_BYTES_MAX = 100;
+    /** The tags, the lengths and the code of a reply. */
+    private static final int REPLY_OVERHEAD_BYTES = 16;
+
+    private static final String ELLIPSIS = "...";
+
+    private final Logger log;
+    private final int outputBytesMax;
+    private final Map<String, Long> counts = new HashMap<>();
+
+    Failures(Logger log, int outputBytesMax) {
+        this.log = log;
+        this.outputBytesMax = outputBytesMax;
+    }
+
+    /** Rethrows an error that other nodes may not get, even if a handler has wrapped it. */
+    static void throwIfFatal(Throwable thrown) {
+        Throwable cause = thrown;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+            if (cause instanceof VirtualMachineError || cause instanceof LinkageError || cause instanceof IOError) {
+                throw (Error) cause;
+            }
+            cause = cause.getCause();
+        }
+    }
+
+    /** Returns the reply to a rejected call, which always fits into an output. */
+    byte[] rejected(String method, Rejection rejection) {
+        int bytesMax = Math.min(MESSAGE_BYTES_MAX, outputBytesMax - method.length() - REPLY_OVERHEAD_BYTES);
+        String message = shorten(String.valueOf(rejection.getMessage()), bytesMax);
+        return Reply.rejected(method, new Rejection(rejection.code(), message)).encode();
+    }
+
+    byte[] unknownMethod(String name) {
+        String shown = shorten(name, UNKNOWN_NAME_BYTES_MAX);
+        return rejected(
+                shown,
+                new Rejection(
+                        Code.UNIMPLEMENTED, "the active version of the service has no such method: method=" + shown));
+    }
+
+    byte[] failedInput(String method, long sequence) {
+        return rejected(
+                method,
+                new Rejection(
+                        Code.INTERNAL,
+                        "the handler failed, and the call was rolled back: method=" + method + ", sequence=" + sequence
+                                + "; see the node's log for the exception"));
+    }
+
+    byte[] failedQuery(String method) {
+        return rejected(
+                method,
+                new Rejection(
+                        Code.INTERNAL,
+                        "the handler failed: method=" + method + "; see the node's log for the exception"));
+    }
+
+    void logFailedQuery(String method, Throwable cause) {
+        long count = counts.merge(method + " " + cause.getClass().getName(), 1L, Long::sum);
+        if (isLogged(count)) {
+            log.warn("a query handler failed: method={}, count={}", method, count, cause);
+        }
+    }
+
+    /** No client sees the rejection of a timer. */
+    void logRejectedTimer(String type, long sequence, Rejection rejection) {
+        long count = counts.merge(type + " " + rejection.code(), 1L, Long::sum);
+        if (isLogged(count)) {
+            log.info(
+                    "a timer was rejected, and will not fire again: timer={}, sequence={}, count={}, code={}, message={}",
+                    type,
+                    sequence,
+                    count,
+                    rejection.code(),
+                    shorten(String.valueOf(rejection.getMessage()), MESSAGE_BYTES_MAX));
+        }
+    }
+
+    /** Limits the rate by count, since a state machine must not read the clock. */
+    private static boolean isLogged(long count) {
+        return Long.bitCount(count) == 1;
+    }
+
+    private static String shorten(String text, int bytesMax) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        if (bytes.length <= bytesMax) {
+            return text;
+        }
+        int end = bytesMax - ELLIPSIS.length();
+        while ((bytes[end] & 0xc0) == 0x80) {
+            end--;
+        }
+        return new String(bytes, 0, end, StandardCharsets.UTF_8) + ELLIPSIS;
+    }
+}

@@ -1,0 +1,257 @@
+package io.dsfm.service.runtime;
+
+import com.google.protobuf.Message;
+import io.dsfm.service.Keys;
+import io.dsfm.service.State;
+import io.dsfm.service.Table;
+import io.dsfm.service.runtime.SnapshotFormat.Summary;
+import io.dsfm.service.schema.Catalog;
+import io.dsfm.service.schema.Schema.TableType;
+import io.dsfm.service.store.Store;
+import io.dsfm.statemachine.Freezable;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Revertible;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.Transferable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * An instance of a service. A restore or takeover builds new rows and a new service object, and switches to them only if
+ * everything has succeeded.
+ *
+ * <p>Threading: as {@link StateMachine}.
+ */
+public final class ServiceMachine implements StateMachine, Revertible, Freezable, Transferable, AutoCloseable {
+
+    private final Definition definition;
+    private final String engine;
+    private final Supplier<Store> stores;
+    private Dispatcher dispatcher;
+    private byte[] catalog;
+    /** The last catalog that was checked, and its successor. Results wait for a takeover, but not for its plan. */
+    private byte[] checkedCatalog;
+
+    private byte[] evolvedCatalog;
+
+    ServiceMachine(Definition definition, String engine, Supplier<Store> stores) {
+        this.definition = definition;
+        this.engine = engine;
+        this.stores = stores;
+        this.catalog = definition.firstCatalog();
+        this.checkedCatalog = catalog;
+        this.evolvedCatalog = catalog;
+        Rows rows = new Rows(stores);
+        try {
+            this.dispatcher = new Dispatcher(definition, rows);
+        } catch (RuntimeException | Error e) {
+            rows.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+        dispatcher.execute(context, input, outputs);
+    }
+
+    @Override
+    public void onTimer(InputContext context, long timerId, Outputs outputs) {
+        dispatcher.onTimer(context, timerId, outputs);
+    }
+
+    @Override
+    public byte[] query(ByteBuffer query) {
+        return dispatcher.query(query);
+    }
+
+    /** Answers a query, and passes a handler's unexpected exception to {@code onFailure} instead of logging it. */
+    public byte[] query(ByteBuffer query, Consumer<Throwable> onFailure) {
+        return dispatcher.query(query, (method, cause) -> onFailure.accept(cause));
+    }
+
+    @Override
+    public long digest() {
+        return rows().digest();
+    }
+
+    @Override
+    public void mark(long point) {
+        rows().mark(point);
+    }
+
+    @Override
+    public void revertTo(long point) {
+        rows().revertTo(point);
+    }
+
+    @Override
+    public void forgetBefore(long point) {
+        rows().forgetBefore(point);
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+        SnapshotFormat.write(summary(), rows().current(), out);
+    }
+
+    @Override
+    public View freeze() {
+        Summary summary = summary();
+        var frozen = rows().freeze();
+        return new View() {
+            @Override
+            public void writeSnapshot(OutputStream out) throws IOException {
+                SnapshotFormat.write(summary, frozen, out);
+            }
+
+            @Override
+            public void release() {
+                frozen.close();
+            }
+        };
+    }
+
+    @Override
+    public void restoreSnapshot(InputStream in) throws IOException {
+        restoreSnapshot(definition.service().version(), in);
+    }
+
+    @Override
+    public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
+        Rows rows = new Rows(stores);
+        try {
+            byte[] next = SnapshotFormat.read(in, rows, stored -> evolve(specificationVersion, stored));
+            requireTimerHandlers(rows.rowCounts());
+            switchTo(rows, specificationVersion, next);
+        } finally {
+            closeUnlessCurrent(rows);
+        }
+    }
+
+    @Override
+    public Object state() {
+        Rows rows = rows();
+        return new SharedState(engine, summary(), () -> StoreBridge.export(rows.giveAway())).export();
+    }
+
+    @Override
+    public Takeover plan(int version, Object state) throws IOException {
+        SharedState shared = SharedState.from(state);
+        if (shared == null) {
+            return Takeover.UNSUPPORTED;
+        }
+        evolve(version, shared.summary().catalog());
+        requireTimerHandlers(shared.summary().rowCounts());
+        if (!shared.engine().equals(engine)) {
+            return Takeover.UNSUPPORTED;
+        }
+        return isOwn(version) || definition.handlers().migration() == null ? Takeover.INSTANT : Takeover.MIGRATION;
+    }
+
+    @Override
+    public void takeOver(int version, Object state) throws IOException {
+        SharedState shared = SharedState.from(state);
+        if (shared == null || plan(version, state) == Takeover.UNSUPPORTED) {
+            throw new IOException("the state is not that of a service on the same storage engine: engine=" + engine);
+        }
+        Summary summary = shared.summary();
+        byte[] next = evolve(version, summary.catalog());
+        Rows rows =
+                new Rows(stores, StoreBridge.importStore(shared.store().get()), summary.rowCounts(), summary.digest());
+        try {
+            switchTo(rows, version, next);
+        } finally {
+            closeUnlessCurrent(rows);
+        }
+    }
+
+    @Override
+    public void close() {
+        rows().close();
+    }
+
+    /** The current service object, for a test kit. */
+    public Object service() {
+        return dispatcher.service();
+    }
+
+    /**
+     * Gives a test read-only access to the declared tables. A table from it is valid on the thread that opened it, until
+     * the next restore or takeover.
+     */
+    public State reader() {
+        return new State() {
+            @Override
+            public <K, V extends Message> Table<K, V> table(String name, Keys<K> keys, V prototype) {
+                Access access = new Access();
+                access.enter(Access.Phase.QUERY);
+                StoredTable<K, V> table = new StoredTable<>(rows(), access, name, keys, prototype);
+                if (!definition.schema().tables().contains(table.type())) {
+                    throw new IllegalArgumentException("the service declares no such table: table="
+                            + describe(table.type()) + ", accepted: "
+                            + definition.schema().tables().stream()
+                                    .map(ServiceMachine::describe)
+                                    .toList());
+                }
+                return table;
+            }
+        };
+    }
+
+    private static String describe(TableType type) {
+        return type.name() + "<" + type.keyType() + ", " + type.row().getFullName() + ">";
+    }
+
+    private Rows rows() {
+        return dispatcher.rows();
+    }
+
+    private Summary summary() {
+        return new Summary(catalog, rows().rowCounts(), rows().digest());
+    }
+
+    private boolean isOwn(int version) {
+        return version == definition.service().version();
+    }
+
+    /** Refuses an incompatible catalog. Within one version, the bytes are kept so that all nodes write equal snapshots. */
+    private byte[] evolve(int version, byte[] stored) throws IOException {
+        if (!Arrays.equals(stored, checkedCatalog)) {
+            Catalog decoded;
+            try {
+                decoded = Catalog.decode(stored);
+            } catch (IllegalArgumentException e) {
+                throw new IOException("cannot read the catalog of the state: " + e.getMessage(), e);
+            }
+            evolvedCatalog = decoded.evolve(definition.schema()).encode();
+            checkedCatalog = stored;
+        }
+        return isOwn(version) ? stored : evolvedCatalog;
+    }
+
+    private void requireTimerHandlers(Map<String, Long> rowCounts) throws IOException {
+        SystemTables.requireHandlers(rowCounts, definition.handlers().timers().keySet());
+    }
+
+    private void switchTo(Rows rows, int fromVersion, byte[] nextCatalog) throws IOException {
+        Dispatcher next = new Dispatcher(definition, rows);
+        catalog = isOwn(fromVersion) ? nextCatalog : next.migrate(fromVersion, nextCatalog);
+        Rows replaced = rows();
+        dispatcher = next;
+        replaced.close();
+    }
+
+    private void closeUnlessCurrent(Rows rows) {
+        if (rows != rows()) {
+            rows.close();
+        }
+    }
+}

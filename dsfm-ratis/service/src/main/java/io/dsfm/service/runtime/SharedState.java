@@ -1,0 +1,34 @@
+package io.dsfm.service.runtime;
+
+import io.dsfm.service.runtime.SnapshotFormat.Summary;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A machine's state as another version sees it. It crosses class loaders as a list of JDK types.
+ *
+ * @param engine the name of the engine that keeps the rows
+ * @param store makes the machine give its store away, and returns it as a {@link StoreBridge} function
+ */
+record SharedState(String engine, Summary summary, Supplier<Object> store) {
+
+    /** Versions of this library with different formats exchange snapshots instead. */
+    static final String FORMAT = "dsfm-service/1";
+
+    Object export() {
+        return List.of(FORMAT, engine, summary.catalog(), summary.rowCounts(), summary.digest(), store);
+    }
+
+    /** Reverses {@link #export}. Returns null for the state of any other kind of machine. */
+    @SuppressWarnings("unchecked") // The format fixes the types.
+    static @Nullable SharedState from(Object state) {
+        if (!(state instanceof List<?> parts) || parts.isEmpty() || !FORMAT.equals(parts.get(0))) {
+            return null;
+        }
+        Summary summary =
+                new Summary((byte[]) parts.get(2), (SortedMap<String, Long>) parts.get(3), (Long) parts.get(4));
+        return new SharedState((String) parts.get(1), summary, (Supplier<Object>) parts.get(5));
+    }
+}

@@ -1,0 +1,97 @@
+package io.dsfm.service.runtime;
+
+import io.dsfm.service.Code;
+import io.dsfm.service.Keys;
+import io.dsfm.service.Rejection;
+import io.dsfm.service.Table;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The id counters and the pending timers. They are rows like any other, so transactions, digests and snapshots cover them.
+ *
+ * <p>The table {@code $ids} holds the last id and the last timer id. Each timer type has a table {@code $timer:NAME} from
+ * id to message, whose row count tells a new version whether it needs a handler for that type.
+ */
+final class SystemTables {
+
+    /** A timer that is due. */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Timer(Handler handler, byte[] message) {}
+
+    private static final String TIMER_PREFIX = "$timer:";
+    private static final byte[] ID_KEY = {0};
+    private static final byte[] TIMER_ID_KEY = {1};
+
+    private final Rows rows;
+    private final TableSlot ids;
+    private final Map<String, Handler> handlers;
+    private final Map<String, TableSlot> timers = new LinkedHashMap<>();
+
+    /** Takes the timer handlers by the full name of their message. */
+    SystemTables(Rows rows, Map<String, Handler> handlers) {
+        this.rows = rows;
+        this.ids = rows.table("$ids");
+        this.handlers = handlers;
+        handlers.keySet().forEach(type -> timers.put(type, rows.table(TIMER_PREFIX + type)));
+    }
+
+    /** Refuses a state with pending timers of a type that is not among {@code handledTypes}. */
+    static void requireHandlers(Map<String, Long> rowCounts, Set<String> handledTypes) throws IOException {
+        StringBuilder problems = new StringBuilder();
+        rowCounts.forEach((table, count) -> {
+            if (table.startsWith(TIMER_PREFIX) && !handledTypes.contains(table.substring(TIMER_PREFIX.length()))) {
+                problems.append("timer=" + table.substring(TIMER_PREFIX.length()) + ", pending=" + count + "; ");
+            }
+        });
+        if (!problems.isEmpty()) {
+            throw new IOException("this version has no @OnTimer handler for pending timers: " + problems
+                    + "add the handler, or wait until they have fired");
+        }
+    }
+
+    long nextId() {
+        return increment(ID_KEY);
+    }
+
+    /** Stores a timer, and returns its id. */
+    long addTimer(String type, byte[] message) {
+        TableSlot table = timers.get(type);
+        if (table == null) {
+            throw new IllegalArgumentException(
+                    "no @OnTimer handler takes this message: type=" + type + ", accepted: " + timers.keySet());
+        }
+        if (message.length > Table.ROW_BYTES_MAX) {
+            throw new Rejection(
+                    Code.RESOURCE_EXHAUSTED,
+                    "timer too large: type=" + type + ", bytes=" + message.length + ", accepted: up to "
+                            + Table.ROW_BYTES_MAX);
+        }
+        long id = increment(TIMER_ID_KEY);
+        rows.put(table, Keys.LONG.encode(id), message);
+        return id;
+    }
+
+    /** Deletes a timer, and returns it if it was pending. */
+    @Nullable
+    Timer removeTimer(long id) {
+        byte[] key = Keys.LONG.encode(id);
+        for (Map.Entry<String, TableSlot> type : timers.entrySet()) {
+            byte[] message = type.getValue().rowCount() == 0 ? null : rows.put(type.getValue(), key, null);
+            if (message != null) {
+                return new Timer(handlers.get(type.getKey()), message);
+            }
+        }
+        return null;
+    }
+
+    private long increment(byte[] key) {
+        byte[] last = rows.get(ids, key);
+        long next = last == null ? 1 : Keys.LONG.decode(last) + 1;
+        rows.put(ids, key, Keys.LONG.encode(next));
+        return next;
+    }
+}
