@@ -2,7 +2,6 @@ package io.dsfm.ratis.jar;
 
 import java.io.IOException;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: thread-safe.
  */
-final class ApplicationLoader extends URLClassLoader {
+final class ApplicationLoader extends BuildLoader {
 
     /** DSFM's libraries by package prefix, each with a class that all of its versions have. */
     private static final Map<String, String> LIBRARIES = Map.ofEntries(

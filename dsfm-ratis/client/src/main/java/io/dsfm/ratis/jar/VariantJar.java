@@ -104,6 +104,10 @@ public final class VariantJar implements StateMachineProvider {
         return isFromSource;
     }
 
+    ClassLoader loader() {
+        return contextLoader.loader();
+    }
+
     Class<?> providerClass() {
         return provider.getClass();
     }

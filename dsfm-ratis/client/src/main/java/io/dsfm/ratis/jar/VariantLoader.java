@@ -2,10 +2,9 @@ package io.dsfm.ratis.jar;
 
 import io.dsfm.statemachine.StateMachineProvider;
 import java.net.URL;
-import java.net.URLClassLoader;
 
 /** Loads a variant's classes in isolation, so that several builds with the same class names can coexist. */
-final class VariantLoader extends URLClassLoader {
+final class VariantLoader extends BuildLoader {
 
     static {
         registerAsParallelCapable();

@@ -61,6 +61,19 @@ public final class Variants {
         return provider instanceof VariantJar wrapper && wrapper.isFromSource();
     }
 
+    /**
+     * Loads those classes of a build that the running build has needed so far, so that its first inputs do not wait for
+     * them. Does nothing unless both come from a jar or from the application's class path.
+     */
+    public static void preload(StateMachineProvider next, StateMachineProvider running) {
+        if (next instanceof VariantJar target
+                && running instanceof VariantJar model
+                && target.loader() instanceof BuildLoader loader
+                && model.loader() instanceof BuildLoader other) {
+            loader.preloadLike(other);
+        }
+    }
+
     /** Returns the class that the application wrote for a provider. */
     public static Class<?> classOf(StateMachineProvider provider) {
         return provider instanceof VariantJar wrapper ? wrapper.providerClass() : provider.getClass();

@@ -6,6 +6,8 @@ import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,8 @@ final class MachineSlot {
     private Versions versions;
     /** Machines retained for rollback, oldest first. */
     private final ArrayDeque<Replaced> replaced = new ArrayDeque<>();
+    /** Every machine that has run here and is not closed yet. */
+    private final List<StateMachine> open = new ArrayList<>();
     /** The machine before a version change, until the log confirms or cancels the change. */
     private @Nullable Replaced unsettled;
 
@@ -42,6 +46,7 @@ final class MachineSlot {
         this.pipelined = machine instanceof PipelinedMachine remote ? remote : null;
         this.version = version;
         this.versions = versions;
+        open.add(machine);
     }
 
     private void run(StateMachine next, int nextVersion) {
@@ -50,6 +55,9 @@ final class MachineSlot {
         pipelined = next instanceof PipelinedMachine remote ? remote : null;
         version = nextVersion;
         versions.onUsed(nextVersion);
+        if (open.stream().noneMatch(each -> each == next)) {
+            open.add(next);
+        }
     }
 
     StateMachine machine() {
@@ -97,6 +105,7 @@ final class MachineSlot {
             undo.clear();
             forgetBefore(Long.MAX_VALUE);
         }
+        closeDropped();
         requireVersion(expected);
     }
 
@@ -110,24 +119,22 @@ final class MachineSlot {
             settleInPlace(before, isConfirmed, undo);
             return;
         }
-        StateMachine next = machine;
-        int nextVersion = version;
-        Replaced unused = isConfirmed ? before : new Replaced(next, nextVersion, index);
         unsettled = null;
         if (!isConfirmed) {
+            // The two machines may share their state, so the new one is invalid once the old one continues.
+            Replaced cancelled = new Replaced(machine, version, index);
             run(before.machine, before.version);
-        }
-        if (undo.isRecording()) {
-            replaced.addLast(new Replaced(unused.machine, unused.version, index));
+            undo.clear(); // roll back by snapshot only
+            forgetBefore(Long.MAX_VALUE);
+            discard(cancelled);
+        } else if (undo.isRecording()) {
+            replaced.addLast(new Replaced(before.machine, before.version, index));
             undo.record(() -> {
                 replaced.removeLast();
                 unsettled = before;
-                if (!isConfirmed) {
-                    run(next, nextVersion);
-                }
             });
         } else {
-            discard(unused);
+            discard(before);
         }
     }
 
@@ -177,6 +184,7 @@ final class MachineSlot {
     void revertTo(long point) {
         boolean isSwitchedBack = switchedBack == machine;
         switchedBack = null;
+        closeDropped();
         Objects.requireNonNull(revertible).revertTo(point);
         if (isSwitchedBack) {
             announceVersion();
@@ -185,12 +193,34 @@ final class MachineSlot {
 
     /** Discards a machine unless it is running or retained for rollback. */
     private void discard(Replaced one) {
-        boolean isKept = one.machine == machine
-                || unsettled != null && unsettled.machine == one.machine
-                || replaced.stream().anyMatch(other -> other.machine == one.machine);
-        if (!isKept) {
+        if (!isKept(one.machine)) {
             versions.discard(one.machine, one.version);
         }
+    }
+
+    private boolean isKept(StateMachine one) {
+        return one == machine
+                || unsettled != null && unsettled.machine == one
+                || replaced.stream().anyMatch(other -> other.machine == one);
+    }
+
+    /** Closes the machines that neither run nor are retained for rollback, newest first. */
+    private void closeDropped() {
+        for (int i = open.size() - 1; i >= 0; i--) {
+            if (!isKept(open.get(i))) {
+                versions.close(open.remove(i));
+            }
+        }
+    }
+
+    /** Closes all machines. Later calls of the machine throw {@link MachineLostException}. */
+    void close() {
+        replaced.clear();
+        unsettled = null;
+        machine = new ClosedMachine();
+        revertible = null;
+        pipelined = null;
+        closeDropped();
     }
 
     private void requireVersion(int expected) {
@@ -250,6 +280,11 @@ final class MachineSlot {
      * @throws VersionException if the version is not installed
      */
     void activate(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
+        switchVersion(activate, context, undo);
+        closeDropped();
+    }
+
+    private void switchVersion(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
         requireVersion(activate.from());
         if (version == activate.to()) {
             return;
@@ -276,6 +311,10 @@ final class MachineSlot {
         run(next, activate.to());
         unsettled = before;
         if (undo.isRecording()) {
+            if (unsettledBefore != null) {
+                replaced.addLast(new Replaced(unsettledBefore.machine, unsettledBefore.version, before.index));
+                undo.record(replaced::removeLast);
+            }
             replaced.addLast(before);
             undo.record(() -> {
                 replaced.removeLast();
@@ -327,6 +366,7 @@ final class MachineSlot {
         while (!replaced.isEmpty() && replaced.getFirst().index <= index) {
             discard(replaced.removeFirst());
         }
+        closeDropped();
     }
 
     /** Prepares to load a new state: switches to a machine of the given version. */
@@ -344,5 +384,6 @@ final class MachineSlot {
                 versions.discard(last, lastVersion);
             }
         }
+        closeDropped();
     }
 }

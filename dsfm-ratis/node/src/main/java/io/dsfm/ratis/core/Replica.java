@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * an {@link ExecutionException}. Any method may throw {@link MachineLostException}. After either, the replica is
  * unusable.
  */
-public final class Replica {
+public final class Replica implements AutoCloseable {
 
     private final MachineSlot slot;
     private final UndoLog undo;
@@ -509,6 +509,13 @@ public final class Replica {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
         }
         return digest;
+    }
+
+    /** Passes all machines to {@link Versions#close}, unless it has done so before. Only the getters work afterwards. */
+    @Override
+    public void close() {
+        undo.clear();
+        slot.close();
     }
 
     /** Returns the index of the last executed entry, or 0. */

@@ -65,6 +65,9 @@ public interface Versions {
     /** Called when the replica switches to another machine, including on rollback. */
     default void onUsed(int version) {}
 
-    /** Called when the replica will never use a machine again. */
+    /** Called when the replica stops using a version's machine, and continues with another version. */
     default void discard(StateMachine machine, int version) {}
+
+    /** Called exactly once for each machine that the replica has run, when it is dropped for any reason. */
+    default void close(StateMachine machine) {}
 }

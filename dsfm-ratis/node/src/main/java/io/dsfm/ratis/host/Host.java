@@ -35,6 +35,7 @@ final class Host {
     private final Context context = new Context();
     private final Message answer = new Message();
     private StateMachine machine;
+    private boolean isOpen = true;
     /** The exception that disabled the state machine. */
     private @Nullable String failure;
 
@@ -73,9 +74,23 @@ final class Host {
         }
     }
 
+    /** Closes the state machine, unless it is closed already. */
+    void close() {
+        if (isOpen && machine instanceof AutoCloseable closeable) {
+            isOpen = false;
+            try {
+                closeable.close();
+            } catch (Throwable e) { // whatever the application throws
+                e.printStackTrace();
+            }
+        }
+    }
+
     private void reset() throws IOException {
+        close();
         try {
             machine = provider.get();
+            isOpen = true;
         } catch (RuntimeException | Error e) {
             e.printStackTrace();
             failure = e.toString();

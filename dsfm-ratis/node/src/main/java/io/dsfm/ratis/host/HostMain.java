@@ -74,9 +74,13 @@ public final class HostMain {
         welcome.put(Handshake.REPLAY_FLAG, Boolean.toString(true));
         welcome.put(Handshake.MEMORY, Boolean.toString(memory != null));
         pipe.send(message.begin(MessageType.WELCOME).putPairs(welcome));
-        while (true) {
-            link.receive(message);
-            host.on(message);
+        try {
+            while (true) {
+                link.receive(message);
+                host.on(message);
+            }
+        } finally {
+            host.close();
         }
     }
 }

@@ -3,27 +3,41 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.VariantCheck;
+import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The builds of the application that a node can run.
  *
  * <p>When the group changes to a version that a full (non-shadow) instance does not execute, the instance switches to
- * one of the shadows' builds of that version, assigned round-robin. The instance keeps its process options, unless the old or the new build is an external
- * program, which can run only itself.
+ * one of the shadows' builds of that version, assigned round-robin. The variants of a {@link
+ * io.dsfm.statemachine.VariantSource} are one implementation, so there a single shadow stands for all variants in its
+ * jar, and each instance keeps its variant and its settings.
+ *
+ * <p>The instance keeps its process options, unless the old or the new build is an external program, which can run only
+ * itself.
  *
  * <p>Threading: immutable.
  */
 final class InstalledBuilds {
 
+    private static final Logger LOG = LoggerFactory.getLogger(InstalledBuilds.class);
+
     private final List<Build> full = new ArrayList<>();
     private final List<Build> shadows = new ArrayList<>();
     private final Map<Integer, List<Build>> others = new LinkedHashMap<>();
+    private final List<List<Build>> ofInstances = new ArrayList<>();
     private final int version;
 
     /** Pairs the configured instances with their providers; {@code version} is the version of the node's data. */
@@ -40,6 +54,13 @@ final class InstalledBuilds {
                 others.computeIfAbsent(shadow.version(), key -> new ArrayList<>())
                         .add(shadow);
             }
+        }
+        for (int i = 0; i < full.size(); i++) {
+            List<Build> all = new ArrayList<>(List.of(full.get(i)));
+            for (List<Build> builds : others.values()) {
+                all.add(withProcessOf(full.get(i), successor(i, builds)));
+            }
+            ofInstances.add(List.copyOf(all));
         }
     }
 
@@ -74,10 +95,56 @@ final class InstalledBuilds {
 
     /** The builds that an instance can run: its configured build, then one for each other version of the shadows. */
     List<Build> of(int instance) {
-        Build own = full.get(instance);
-        List<Build> all = new ArrayList<>(List.of(own));
-        others.values().forEach(builds -> all.add(withProcessOf(own, builds.get(instance % builds.size()))));
-        return all;
+        return ofInstances.get(instance);
+    }
+
+    /** Chooses an instance's build of another version, given the shadows of that version. */
+    private Build successor(int instance, List<Build> builds) {
+        InstanceProfile own = full.get(instance).profile();
+        Build assigned = builds.get(instance % builds.size());
+        if (!Variants.isFromSource(assigned.provider()) || assigned.profile().hasProgram()) {
+            return assigned;
+        }
+        Build next = Stream.concat(Stream.of(assigned), builds.stream())
+                .filter(build -> build.profile().variant().equals(own.variant()))
+                .findFirst()
+                .orElseGet(() -> sibling(assigned, own.variant()));
+        InstanceProfile profile = next.profile();
+        if (!profile.variant().equals(own.variant()) || !profile.settings().isEmpty()) {
+            return next;
+        }
+        return new Build(
+                new InstanceProfile(
+                        own.variant(),
+                        profile.name(),
+                        own.settings(),
+                        profile.process(),
+                        profile.jar(),
+                        profile.role()),
+                next.provider());
+    }
+
+    /** Returns another variant from a shadow's jar, without settings, or the shadow's build if there is none. */
+    private static Build sibling(Build shadow, String variant) {
+        InstanceProfile profile = shadow.profile();
+        Path jar = profile.jar();
+        try {
+            StateMachineProvider provider =
+                    Variants.find(shadow.provider().application(), variant, jar == null ? "" : jar.toString());
+            if (provider.specificationVersion() == shadow.version()) {
+                return new Build(
+                        new InstanceProfile(variant, profile.name(), Map.of(), profile.process(), jar, profile.role()),
+                        provider);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "version {} has no variant '{}', so that instance will continue as '{}': {}",
+                    shadow.version(),
+                    variant,
+                    profile.variant(),
+                    e.getMessage());
+        }
+        return shadow;
     }
 
     private static Build withProcessOf(Build own, Build next) {

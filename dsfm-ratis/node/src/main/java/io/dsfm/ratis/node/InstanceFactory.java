@@ -29,7 +29,12 @@ import java.util.List;
  */
 final class InstanceFactory {
 
-    private record Part(StateMachineProvider provider, InstanceProfile profile, ReplicaStore replicas) {}
+    private record Part(StateMachineProvider provider, InstanceProfile profile, ReplicaStore replicas) {
+        void discard() {
+            replicas.close();
+            replicas.dispose();
+        }
+    }
 
     private InstanceFactory() {}
 
@@ -47,10 +52,16 @@ final class InstanceFactory {
             Fatal fatal)
             throws ConfigException {
         List<Instance> instances = new ArrayList<>();
-        for (Part part : parts(config, builds, store, digests)) {
-            Wake wake = new Wake(config.threads().idle().pause());
-            instances.add(new Instance(
-                    instances.size(), part.provider(), part.profile(), part.replicas(), feed, wake, fatal));
+        List<Part> parts = parts(config, builds, store, digests);
+        try {
+            for (Part part : parts) {
+                Wake wake = new Wake(config.threads().idle().pause());
+                instances.add(new Instance(
+                        instances.size(), part.provider(), part.profile(), part.replicas(), feed, wake, fatal));
+            }
+        } catch (RuntimeException | Error e) {
+            parts.forEach(Part::discard);
+            throw e;
         }
         return List.copyOf(instances);
     }
@@ -89,7 +100,7 @@ final class InstanceFactory {
             }
         }
         if (!problems.isEmpty()) {
-            parts.forEach(part -> part.replicas().close());
+            parts.forEach(Part::discard);
             throw new ConfigException(problems);
         }
         return parts;

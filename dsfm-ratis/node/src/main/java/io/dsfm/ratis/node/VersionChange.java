@@ -104,7 +104,7 @@ final class VersionChange implements Runnable {
             Instance instance, VersionTrial.Request request, VersionTried.Builder tried) {
         VersionTrial started;
         try {
-            started = instance.versions().tryOut(request);
+            started = instance.versions().tryOut(instance, request);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -10,6 +10,7 @@ import io.dsfm.ratis.replay.VariantRun.Step;
 import io.dsfm.ratis.replay.stored.StoredData;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 public final class Replay {
 
     private final StoredData data;
-    private final List<VariantRun> runs;
+    private final List<StateMachineProvider> variants;
+    private final List<StateMachineProvider> others;
+    private final int outputBytesMax;
+    private final List<VariantRun> runs = new ArrayList<>();
     private final ReplayRange range;
     private final ReplayListener listener;
     private final LongPredicate isDigestWanted;
@@ -66,15 +70,24 @@ public final class Replay {
             throw new IllegalArgumentException("a replay takes one or two variants: variants=" + variants.size());
         }
         this.data = data;
-        this.runs = variants.stream()
-                .map(variant -> new VariantRun(variant, others, outputBytesMax))
-                .toList();
+        this.variants = List.copyOf(variants);
+        this.others = List.copyOf(others);
+        this.outputBytesMax = outputBytesMax;
         this.range = range;
         this.listener = listener;
-        this.isDigestWanted = runs.size() > 1 ? sequence -> true : range::isReported;
+        this.isDigestWanted = variants.size() > 1 ? sequence -> true : range::isReported;
     }
 
     public ReplayEnd run() throws IOException, DamagedDataException, ReplayException {
+        try {
+            variants.forEach(variant -> runs.add(new VariantRun(variant, others, outputBytesMax)));
+            return replay();
+        } finally {
+            runs.forEach(VariantRun::close);
+        }
+    }
+
+    private ReplayEnd replay() throws IOException, DamagedDataException, ReplayException {
         ReplayStart start = new StartFinder(data, runs, range, listener).start();
         last = new DigestPoint(start.sequence(), start.index(), first().timestampNanos(), start.digest());
         agreedSequence = start.sequence();

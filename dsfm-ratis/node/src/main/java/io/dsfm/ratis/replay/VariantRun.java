@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-final class VariantRun {
+final class VariantRun implements AutoCloseable {
 
     private final StateMachineProvider provider;
     private final ProviderVersions versions;
@@ -61,6 +61,7 @@ final class VariantRun {
     /** Resets to the initial state of a version, or of the variant's own for {@link Versions#ANY}. */
     void restart(int version) throws ReplayException {
         try {
+            replica.close();
             replica = create(version == Versions.ANY ? provider.specificationVersion() : version);
         } catch (VersionException e) {
             throw missing(e);
@@ -81,6 +82,7 @@ final class VariantRun {
      * @throws NoSuchFileException if a running node has deleted it meanwhile
      */
     void restore(StoredSnapshot snapshot, SnapshotFile.Identity identity) throws ReplayException, NoSuchFileException {
+        replica.close();
         replica = create(provider.specificationVersion());
         try {
             snapshot.read(identity, replica::restoreSnapshot);
@@ -116,6 +118,11 @@ final class VariantRun {
         } catch (VersionException e) {
             throw missing(e);
         }
+    }
+
+    @Override
+    public void close() {
+        replica.close();
     }
 
     String variant() {

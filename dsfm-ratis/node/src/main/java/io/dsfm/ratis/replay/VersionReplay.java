@@ -64,16 +64,31 @@ public final class VersionReplay {
 
     /** Runs the replay and returns its findings. */
     public Findings run() throws IOException, DamagedDataException, ReplayException {
-        VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax);
-        ReplayStart start = new StartFinder(data, List.of(first), range, listener).start();
-        VersionPair pair = new VersionPair(
+        ReplayStart start;
+        try (VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax)) {
+            start = new StartFinder(data, List.of(first), range, listener).start();
+        }
+        try (VersionPair pair = new VersionPair(
                 versions,
                 versions.earlier().create(),
                 versions.later()::create,
                 outputBytesMax,
                 findings,
                 newKinds::put,
-                System::nanoTime);
+                System::nanoTime)) {
+            compare(pair, start);
+        }
+        newKinds.entrySet().stream()
+                .limit(SEARCHES_MAX)
+                .forEach(kind -> findings.onCounterexample(
+                        kind.getKey(),
+                        MinimalCounterexample.find(
+                                versions, outputBytesMax, kind.getKey(), kind.getValue(), SEARCH_TIMEOUT)));
+        return findings;
+    }
+
+    private void compare(VersionPair pair, ReplayStart start)
+            throws IOException, DamagedDataException, ReplayException {
         StoredSnapshot snapshot = start.snapshot();
         if (snapshot != null) {
             snapshot.read(SnapshotFile.Identity.of(data.identity()), pair.replica()::restoreSnapshot);
@@ -86,13 +101,6 @@ public final class VersionReplay {
         if (failure != null) {
             throw failure;
         }
-        newKinds.entrySet().stream()
-                .limit(SEARCHES_MAX)
-                .forEach(kind -> findings.onCounterexample(
-                        kind.getKey(),
-                        MinimalCounterexample.find(
-                                versions, outputBytesMax, kind.getKey(), kind.getValue(), SEARCH_TIMEOUT)));
-        return findings;
     }
 
     /** Executes an entry; returns false to stop. */

@@ -60,10 +60,15 @@ public final class Builds {
         }
     }
 
-    /** Makes a new machine of the build run a version, and returns the machine. */
+    /** Makes a new machine of the build run a version, and returns the machine. Closes the machine if that fails. */
     public static StateMachine at(int version, StateMachineProvider build, StateMachine machine) {
         if (version != build.specificationVersion()) {
-            machine.onActiveVersion(version);
+            try {
+                machine.onActiveVersion(version);
+            } catch (RuntimeException | Error e) {
+                Machines.close(machine);
+                throw e;
+            }
         }
         return machine;
     }

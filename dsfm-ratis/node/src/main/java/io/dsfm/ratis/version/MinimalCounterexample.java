@@ -72,15 +72,15 @@ public final class MinimalCounterexample {
     }
 
     private boolean isReproducedBy(Recording recording) {
-        try {
-            return new Run().execute(recording);
+        try (Run run = new Run()) {
+            return run.execute(recording);
         } catch (ExecutionException e) {
             return false; // the earlier version failed on these inputs
         }
     }
 
     /** One execution of a recording on fresh state machines. */
-    private final class Run {
+    private final class Run implements AutoCloseable {
 
         private final List<String> found = new ArrayList<>();
         private final VersionPair pair = new VersionPair(
@@ -101,6 +101,11 @@ public final class MinimalCounterexample {
                 execute(line.split(" ", -1));
             }
             return found.contains(kind);
+        }
+
+        @Override
+        public void close() {
+            pair.close();
         }
 
         /** Executes one step in the format of {@link Recording}. */

@@ -76,11 +76,20 @@ public final class ProviderVersions implements Versions {
         Builds.requireContinues(build, from, to);
         StateMachine next = create(build, to);
         try {
-            StateTransfer.run(present, from, build, next, to);
-        } catch (StateTransfer.SourceException e) {
-            throw new UncheckedIOException(e); // not the new version's fault
+            Handover.run(present, from, build, next, to);
+        } catch (IOException e) {
+            Machines.close(next);
+            if (e instanceof StateTransfer.SourceException) {
+                throw new UncheckedIOException(e); // not the new version's fault
+            }
+            throw e;
         }
         return next;
+    }
+
+    @Override
+    public void close(StateMachine machine) {
+        Machines.close(machine);
     }
 
     @Override

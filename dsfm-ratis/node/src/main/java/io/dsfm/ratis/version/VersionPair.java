@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * {@link io.dsfm.ratis.core.ExecutionException} or {@link MachineLostException}. A {@link VersionException} means that
  * the group has switched to another version. The pair is unusable after any of these exceptions.
  */
-public final class VersionPair {
+public final class VersionPair implements AutoCloseable {
 
     private static final long RETRY_NANOS_MIN = 500_000_000L;
     private static final long RETRY_NANOS_MAX = 60_000_000_000L;
@@ -61,7 +61,7 @@ public final class VersionPair {
     /**
      * Creates a pair.
      *
-     * @param earlier a new machine of the baseline build
+     * @param earlier a new machine of the baseline build; the pair closes it, and the later version's machines
      * @param later creates machines of the later version in their initial state
      * @param outputBytesMax the maximum output size for one input
      * @param newKinds receives each new kind of difference, with a recording of the inputs that led to it
@@ -121,7 +121,7 @@ public final class VersionPair {
      * @param alreadyCompared the last sequence compared in an earlier run; 0 for none
      */
     public void onRestored(long alreadyCompared) {
-        machine.second(null);
+        dropLater();
         isStale = true;
         comparedThrough = alreadyCompared;
         recent.restart(replica.sequence() == 0);
@@ -165,10 +165,10 @@ public final class VersionPair {
     }
 
     private void tryRestore() {
-        StateMachine present = machine.second();
+        StateMachine next = machine.second();
         machine.second(null);
         try {
-            StateMachine next = present == null ? later.get() : present;
+            next = next == null ? later.get() : next;
             StateTransfer.run(
                     machine.first(), versions.earlierVersion(), versions.later(), next, versions.laterVersion());
             machine.second(next);
@@ -187,7 +187,23 @@ public final class VersionPair {
             backoffNanos = Math.min(Math.max(2 * backoffNanos, RETRY_NANOS_MIN), RETRY_NANOS_MAX);
             retryNanos = nanoClock.getAsLong() + backoffNanos;
             findings.onStalled("cannot restore the state of version " + versions.earlierVersion() + ": " + e);
+        } finally {
+            if (!isComparing()) {
+                Machines.close(next);
+            }
         }
+    }
+
+    private void dropLater() {
+        Machines.close(machine.second());
+        machine.second(null);
+    }
+
+    /** Closes both versions' machines. Call it once. */
+    @Override
+    public void close() {
+        dropLater();
+        Machines.close(machine.first());
     }
 
     private void onOutcome(Outcome outcome) {
@@ -225,7 +241,7 @@ public final class VersionPair {
         } else {
             findings.onFailure(compared, earlier, "it throws", thrown.toString());
         }
-        machine.second(null); // discard the machine, so that a new one is created
+        dropLater(); // so that a new machine is created
         isStale = true;
         restoreIfStale();
     }

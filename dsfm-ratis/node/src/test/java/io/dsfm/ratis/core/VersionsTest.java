@@ -15,8 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replica goes on with another version at an entry of the log, and back if that entry is cut off. */
 final class VersionsTest {
@@ -47,6 +45,7 @@ final class VersionsTest {
 
     private static final class Known implements Versions {
         private final List<Integer> discard = new ArrayList<>();
+        private final List<Class<?>> closed = new ArrayList<>();
         private int used;
         /** Does not take any state. */
         private int unable;
@@ -81,6 +80,11 @@ final class VersionsTest {
         @Override
         public void discard(StateMachine machine, int version) {
             discard.add(version);
+        }
+
+        @Override
+        public void close(StateMachine machine) {
+            closed.add(machine.getClass());
         }
     }
 
@@ -254,9 +258,8 @@ final class VersionsTest {
     }
 
     /** What a leader says of a change can be cut off as well, and the next one may say something else. */
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void takesBackWhatTheLogSaidOfAChange(int said) throws IOException {
+    @Test
+    void takesBackWhatTheLogSaidOfAChange() throws IOException {
         add(5, 10);
         byte[] state = driver.snapshot();
         long before = driver.replica.lastIndex();
@@ -264,7 +267,7 @@ final class VersionsTest {
         activate(1, 2);
         long changed = driver.replica.lastIndex();
         driver.replica.mark();
-        driver.execute(new Batches().add(new Input.Running(said)));
+        driver.execute(new Batches().add(new Input.Running(2)));
         driver.replica.mark();
         add(5, 1);
         driver.replica.forgetBefore(before);
@@ -272,14 +275,33 @@ final class VersionsTest {
         driver.replica.revertTo(changed);
         assertThat(driver.replica.version()).isEqualTo(2);
         driver.replica.mark();
-        driver.execute(new Batches().add(new Input.Running(3 - said)));
-        assertThat(driver.replica.version()).isEqualTo(3 - said);
+        driver.execute(new Batches().add(new Input.Running(2)));
         assertThat(versions.discard).isEmpty();
+        assertThat(versions.closed).isEmpty();
 
         driver.replica.revertTo(before);
         assertThat(driver.replica.version()).isEqualTo(1);
         assertThat(driver.snapshot()).isEqualTo(state);
         assertThat(versions.discard).containsExactly(2);
+        assertThat(versions.closed).containsExactly(Next.class);
+    }
+
+    /** Returning to the new version would leave the truncated inputs in the old machine, for the next cancellation. */
+    @Test
+    void aCancelledChangeIsNeverUndoneInMemory() {
+        driver.replica.mark();
+        activate(1, 2);
+        long changed = driver.replica.lastIndex();
+        driver.replica.mark();
+        driver.execute(new Batches().add(new Input.Running(1)));
+        long cancelled = driver.replica.lastIndex();
+        driver.replica.mark();
+        add(5, 1);
+
+        assertThat(driver.replica.canRevertTo(changed)).isFalse();
+        assertThat(versions.closed).containsExactly(Next.class);
+        driver.replica.revertTo(cancelled);
+        assertThat(driver.counter(5)).isZero();
     }
 
     @Test
@@ -289,17 +311,34 @@ final class VersionsTest {
         long changed = driver.replica.lastIndex();
         driver.replica.mark();
         driver.replica.forgetBefore(changed);
+        driver.execute(new Batches().add(new Input.Running(2)));
+        driver.replica.mark();
+        add(5, 1);
+        driver.replica.revertTo(changed);
+        number--;
         assertThat(versions.discard).isEmpty();
 
-        driver.execute(new Batches().add(new Input.Running(1)));
         driver.replica.mark();
+        driver.execute(new Batches().add(new Input.Running(1)));
         add(5, 10);
-        assertThat(versions.discard).isEmpty();
-        driver.replica.forgetBefore(driver.replica.lastIndex());
 
         assertThat(versions.discard).containsExactly(2);
         assertThat(driver.counter(5)).isEqualTo(10);
         assertThat(driver.counter(0)).isZero();
+    }
+
+    @Test
+    void closesEachMachineOnceAndNeverCallsItAgain() {
+        activate(1, 2);
+        driver.replica.mark();
+        activate(2, 3);
+        assertThat(versions.closed).as("a rollback can reach both").isEmpty();
+
+        driver.replica.close();
+        driver.replica.close();
+
+        assertThat(versions.closed).containsExactly(Plain.class, Next.class, RevertibleCounters.class);
+        assertThatThrownBy(() -> driver.counter(5)).isInstanceOf(MachineLostException.class);
     }
 
     @Test

@@ -11,7 +11,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** A process refuses a state only for what every process would refuse it for. */
@@ -73,6 +77,27 @@ final class HostTest {
 
         assertThat(answer.type()).isEqualTo(MessageType.FAILED);
         assertThat(answer.readText()).contains("planted");
+    }
+
+    @Test
+    void closesEachMachineOnceEvenIfAResetFails() throws IOException {
+        List<String> calls = new ArrayList<>();
+        Supplier<StateMachine> machines = () -> {
+            calls.add("create");
+            if (calls.size() == 3) {
+                throw new IllegalStateException("planted");
+            }
+            Class<?>[] types = {StateMachine.class, AutoCloseable.class};
+            return (StateMachine) Proxy.newProxyInstance(
+                    getClass().getClassLoader(), types, (proxy, method, arguments) -> calls.add(method.getName()));
+        };
+        Host host = new Host(machines, 1, new PipeLink(InputStream.nullInputStream(), new ByteArrayOutputStream()), 64);
+
+        host.on(new Message().begin(MessageType.RESET));
+        host.on(new Message().begin(MessageType.RESET));
+        host.close();
+
+        assertThat(calls).containsExactly("create", "close", "create", "create", "close");
     }
 
     /** Another one may have more memory, or a deeper stack. */

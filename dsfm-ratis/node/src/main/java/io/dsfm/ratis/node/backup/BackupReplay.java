@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  *
  * <p>Threading: one thread; single use.
  */
-final class BackupReplay {
+final class BackupReplay implements AutoCloseable {
 
     /** The highest limit that a node can configure, so that every released output fits. */
     private static final int OUTPUT_BYTES_MAX = 16 << 20;
@@ -155,6 +155,11 @@ final class BackupReplay {
     /** Describes the replica's progress for messages. */
     String reached() {
         return "sequence=" + replica.sequence() + ", time=" + Instant.ofEpochSecond(0, replica.timestampNanos());
+    }
+
+    @Override
+    public void close() {
+        replica.close();
     }
 
     long sequence() {

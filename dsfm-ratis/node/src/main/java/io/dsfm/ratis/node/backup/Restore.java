@@ -91,8 +91,8 @@ public final class Restore {
             throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
         }
         requireCompatible(backup.header().origin());
-        try (RestoredDirectory directory = RestoredDirectory.begin(config)) {
-            BackupReplay replay = new BackupReplay(backup, provider, others, until);
+        try (RestoredDirectory directory = RestoredDirectory.begin(config);
+                BackupReplay replay = new BackupReplay(backup, provider, others, until)) {
             Replica replica;
             try {
                 replica = replay.run();

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.jar.JarMachine;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Maker;
 import io.dsfm.ratis.version.Builds;
@@ -21,6 +22,7 @@ final class BuildStore {
     private final Runnable onLost;
     private @Nullable MachineStore store;
     private boolean isClosed;
+    private volatile boolean isTransferable;
 
     BuildStore(Build build, Maker maker, Runnable onLost) {
         this.build = build;
@@ -53,10 +55,22 @@ final class BuildStore {
     /** Returns a machine in the initial state of a version. In a host process, this invalidates the previous one. */
     StateMachine machine(int version) {
         try {
-            return Builds.at(version, provider(), open().machine());
+            StateMachine machine = open().machine();
+            onMachine(machine);
+            return Builds.at(version, provider(), machine);
         } catch (IOException e) {
             throw new MachineLostException("cannot start a host process: " + e.getMessage(), e);
         }
+    }
+
+    /** Notes the capabilities of a machine of this build, which a trial may have created. */
+    void onMachine(StateMachine machine) {
+        isTransferable = JarMachine.transferable(machine) != null;
+    }
+
+    /** Whether the build's machines run in the node and can hand over their state. False until one was created. */
+    boolean isTransferable() {
+        return isTransferable;
     }
 
     /** Returns the store, or null if it is not open. */

@@ -142,6 +142,9 @@ public final class Instance implements Runnable {
     /** Stops the thread and drops pending tasks. If the state machine hangs, its thread is abandoned. */
     public void stop() throws InterruptedException {
         abort();
+        if (thread.getState() == Thread.State.NEW) {
+            store.dispose(); // the node failed to start
+        }
         thread.join(state() == InstanceState.RESTORING ? STOP_RESTORE_MILLIS : STOP_MILLIS);
         if (thread.isAlive()) {
             LOG.warn("instance did not stop in time, abandoning its thread: instance={}", this);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public interface ReplicaStore {
 
     /**
-     * Returns a replica in the initial state, and invalidates earlier ones.
+     * Returns a replica in the initial state, and invalidates and closes earlier ones.
      *
      * @throws MachineLostException if its host process failed
      */

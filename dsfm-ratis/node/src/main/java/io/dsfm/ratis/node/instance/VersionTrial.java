@@ -8,12 +8,18 @@ import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.LogPins;
 import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.version.Builds;
+import io.dsfm.ratis.version.Handover;
+import io.dsfm.ratis.version.Machines;
 import io.dsfm.ratis.version.TrialFile;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.Transferable.Takeover;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +27,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The dry run of one instance's switch to another build. It rebuilds a copy of the state from the newest snapshot and
- * the committed log, so the instance never pauses for it.
+ * The dry run of one instance's switch to another build, during which the instance keeps executing. There are three
+ * cases:
  *
- * <p>If the new build executes the active version, the copy runs on that build. It can stay as a standby that follows
- * the log until the instance takes it at the activation entry. Otherwise the copy is converted, to
- * test and time the conversion.
+ * <ul>
+ *   <li>The new build executes the active version. It restores a copy of the state, and can stay as a standby that
+ *       follows the log until the instance takes it at the activation entry.
+ *   <li>The new build can take over the live state. It is warmed up and asked for its plan, and an empty machine of it
+ *       can stay for the activation. Only a migration needs a copy of the state, on which it is tested and timed.
+ *   <li>Otherwise, a copy is converted, to test and time the conversion.
+ * </ul>
  *
- * <p>Threading: a dedicated thread. The copy changes hands under {@code executing}.
+ * <p>A copy is rebuilt from the newest snapshot and the committed log.
+ *
+ * <p>Threading: a dedicated thread. The copy and the prepared machine change hands under {@code executing}.
  */
 public final class VersionTrial {
 
@@ -41,7 +53,11 @@ public final class VersionTrial {
     /** Short, because results wait while a standby executes the entries that it has missed. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final Instance instance;
     private final VersionedReplicas live;
+    private final int from;
     private final VersionedReplicas copies;
     private final Build target;
     private final Request request;
@@ -52,16 +68,19 @@ public final class VersionTrial {
     private volatile boolean shouldKeep;
     private volatile long renewedNanos;
     private volatile long steppedNanos = System.nanoTime();
-    private volatile String phase = "restoring a copy of the state";
+    private volatile String phase = "starting";
     /** The caught-up copy, while it can be taken. */
     private @Nullable Replica standby;
+
+    /** An empty machine of the new build, while it can be taken. */
+    private @Nullable StateMachine prepared;
 
     private boolean isTaken;
 
     /**
      * What to try.
      *
-     * @param shouldKeep whether a standby stays for the activation
+     * @param shouldKeep whether a standby or a prepared machine stays for the activation
      * @param scratch a directory with room for a snapshot
      */
     public record Request(int version, boolean shouldKeep, EntryFeed feed, Path scratch) {}
@@ -69,15 +88,17 @@ public final class VersionTrial {
     /**
      * A successful trial.
      *
-     * @param isStandby whether the switch needs no conversion
-     * @param pauseNanos how long the conversion is expected to take
+     * @param isStandby whether the new build takes over without a conversion or migration
+     * @param pauseNanos how long the conversion or migration is expected to take
      */
     public record Result(boolean isStandby, long pauseNanos) {}
 
     /** A machine that has executed the activation entry, and the store that runs it. */
     record Standby(StateMachine machine, BuildStore store) {}
 
-    private VersionTrial(VersionedReplicas live, Build target, Request request) {
+    private VersionTrial(Instance instance, VersionedReplicas live, int from, Build target, Request request) {
+        this.instance = instance;
+        this.from = from;
         this.live = live;
         this.copies = live.copy(target);
         this.target = target;
@@ -85,8 +106,8 @@ public final class VersionTrial {
         this.shouldKeep = request.shouldKeep();
     }
 
-    static VersionTrial start(VersionedReplicas live, Build target, Request request) {
-        VersionTrial trial = new VersionTrial(live, target, request);
+    static VersionTrial start(Instance instance, VersionedReplicas live, int from, Build target, Request request) {
+        VersionTrial trial = new VersionTrial(instance, live, from, target, request);
         Daemons.start("try-version", trial::run);
         return trial;
     }
@@ -108,7 +129,11 @@ public final class VersionTrial {
 
     /** Lets a repeated request share this trial. Returns false if the trial is over or has another version. */
     boolean tryRenew(Request again) {
-        if (isEnded || again.version() != request.version()) {
+        // The duration of a migration depends on the state, so it is measured again.
+        boolean isTimed = result.isDone()
+                && !result.isCompletedExceptionally()
+                && !result.join().isStandby();
+        if (isEnded || isTimed || again.version() != request.version()) {
             return false;
         }
         renewedNanos = System.nanoTime();
@@ -146,6 +171,8 @@ public final class VersionTrial {
         try {
             isEnded = true;
             standby = null;
+            Machines.close(prepared);
+            prepared = null;
             if (!isTaken) {
                 copies.dispose();
             }
@@ -154,10 +181,120 @@ public final class VersionTrial {
         }
     }
 
-    /** Returns the result of a conversion, or null after serving as a standby. */
+    /** Returns the result, or null after waiting for the activation. */
     private @Nullable Result tryOut() throws IOException {
+        Result handedOver = mayHandOver() ? tryHandover() : null;
+        if (handedOver != null) {
+            if (!shouldKeep) {
+                return handedOver;
+            }
+            keepPrepared(handedOver);
+            return null;
+        }
         try (TrialFile file = new TrialFile(request.scratch(), this::onStep)) {
             return copyState(file) ? convert(file) : null;
+        }
+    }
+
+    private boolean mayHandOver() {
+        return live.of(from).isTransferable()
+                && target.profile().process() == null
+                && !Builds.executes(target.provider(), from);
+    }
+
+    /** Returns null if the state must be converted. */
+    private @Nullable Result tryHandover() throws IOException {
+        phase = "warming up the new version";
+        BuildStore next = copies.of(target);
+        BuildStore running = copies.of(live.of(from).build());
+        new BuildWarmUp(request.feed(), live.outputBytesMax(), this::onStep)
+                .run(running, from, next, request.version());
+        phase = "checking the state";
+        Takeover takeover = planOnInstance(next);
+        if (takeover == Takeover.UNSUPPORTED) {
+            return null;
+        }
+        return takeover == Takeover.INSTANT ? new Result(true, 0) : migrateCopy(next);
+    }
+
+    /** Asks a machine of the new build for its plan, between two of the instance's entries. */
+    private Takeover planOnInstance(BuildStore next) throws IOException {
+        StateMachine machine = next.machine(request.version());
+        AtomicBoolean isClaimed = new AtomicBoolean();
+        CompletableFuture<Takeover> plan = instance.execute(replica -> {
+            // The state of a quarantined instance says nothing, so the trial falls back to a copy.
+            boolean isUsable = !isClaimed.getAndSet(true) && instance.isTrusted() && replica.version() == from;
+            return isUsable ? Handover.plan(replica.machine(), from, next.provider(), machine) : Takeover.UNSUPPORTED;
+        });
+        try {
+            while (!plan.isDone()) {
+                if ((isEnded || !instance.isTrusted()) && !isClaimed.getAndSet(true)) {
+                    onStep();
+                    return Takeover.UNSUPPORTED;
+                }
+                LockSupport.parkNanos(this, POLL_NANOS);
+            }
+            return plan.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof IOException refusal ? refusal : new IOException(e.getCause());
+        } finally {
+            Machines.close(machine);
+        }
+    }
+
+    private Result migrateCopy(BuildStore next) throws IOException {
+        Replica copy = restoreCopy();
+        phase = "migrating the copy";
+        StateMachine machine = next.machine(request.version());
+        try {
+            long startNanos = System.nanoTime();
+            Handover.run(copy.machine(), copy.version(), next.provider(), machine, request.version());
+            return new Result(false, System.nanoTime() - startNanos);
+        } finally {
+            Machines.close(machine);
+            copies.closeLatest();
+        }
+    }
+
+    /** Reports the result, and keeps an empty machine ready for the activation. */
+    private void keepPrepared(Result handedOver) {
+        StateMachine machine = copies.of(target).machine(request.version());
+        executing.lock();
+        try {
+            prepared = machine;
+        } finally {
+            executing.unlock();
+        }
+        renewedNanos = System.nanoTime();
+        result.complete(handedOver);
+        while (!isEnded && shouldKeep && System.nanoTime() - renewedNanos < KEEP_NANOS) {
+            LockSupport.parkNanos(this, IDLE_NANOS);
+        }
+    }
+
+    /** Returns the prepared machine if it is for this switch, and otherwise null. Called on the instance's thread. */
+    @Nullable
+    StateMachine takePrepared(int present, int version) {
+        if (present != from || version != request.version()) {
+            return null;
+        }
+        executing.lock();
+        try {
+            StateMachine machine = prepared;
+            prepared = null;
+            return machine;
+        } finally {
+            executing.unlock();
+        }
+    }
+
+    private Replica restoreCopy() throws IOException {
+        phase = "restoring a copy of the state";
+        try (LogPins.Pin pin = request.feed().pins().pin()) {
+            Replica copy = copies.restore(request.feed().committed().index(), in -> TrialFile.watch(in, this::onStep));
+            phase = "catching up with the log";
+            catchUp(copy, pin);
+            return copy;
         }
     }
 
@@ -166,18 +303,14 @@ public final class VersionTrial {
      * the heap never holds three states.
      */
     private boolean copyState(TrialFile file) throws IOException {
-        Replica copy;
-        try (LogPins.Pin pin = request.feed().pins().pin()) {
-            copy = copies.restore(request.feed().committed().index(), in -> TrialFile.watch(in, this::onStep));
-            phase = "catching up with the log";
-            catchUp(copy, pin);
-        }
+        Replica copy = restoreCopy();
         if (copies.canSwitchInPlace(copy.version(), request.version())) {
             follow(copy);
             return false;
         }
         phase = "writing the copy";
         file.write(copy.machine(), copy.version());
+        copies.closeLatest();
         copies.running().dispose();
         return true;
     }
@@ -185,8 +318,15 @@ public final class VersionTrial {
     private Result convert(TrialFile file) throws IOException {
         phase = "converting the copy";
         BuildStore next = copies.of(target);
-        file.restore(target.provider(), next.machine(request.version()), request.version());
-        next.machine(request.version()); // drops the state, but keeps a host process warm for the switch
+        StateMachine machine = next.machine(request.version());
+        try {
+            file.restore(target.provider(), machine, request.version());
+        } finally {
+            Machines.close(machine);
+        }
+        if (target.profile().process() != null) {
+            next.machine(request.version()); // drops the state, but keeps the host process warm for the switch
+        }
         live.of(target).adoptIfUnused(next);
         return new Result(false, file.elapsedNanos());
     }
@@ -280,6 +420,7 @@ public final class VersionTrial {
             if (!isTaken) {
                 throw new IOException("its outputs or its log differ from the instance's");
             }
+            copies.forgetLatest();
             return new Standby(copy.machine(), copies.running());
         } catch (IOException | RuntimeException e) {
             LOG.warn("cannot use the standby of version {}, transferring the state instead: {}", version, e.toString());

@@ -10,9 +10,12 @@ import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.version.Builds;
+import io.dsfm.ratis.version.Handover;
+import io.dsfm.ratis.version.Machines;
 import io.dsfm.ratis.version.StateTransfer;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.Transferable.Takeover;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Comparator;
@@ -27,11 +30,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A {@link ReplicaStore} that holds an instance's builds, and follows the group from one version to the next. There are
- * three ways to switch, in order of preference:
+ * four ways to switch, in order of preference:
  *
  * <ol>
  *   <li>in place, if the running build executes both versions;
  *   <li>to a standby of another build that executes both, which a {@link VersionTrial} has kept caught up;
+ *   <li>by a {@link Handover} of the state to another build in this JVM, whose machine a trial has prepared;
  *   <li>by streaming the state into another build, during which the instance executes nothing.
  * </ol>
  *
@@ -59,6 +63,10 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     private volatile String refusal = "";
     private volatile Runnable onLost = () -> {};
     private boolean isFirstCorrected;
+    /** The latest replica, which is closed when another one replaces it. */
+    private @Nullable Replica latest;
+    /** The empty machine that a trial has prepared, between {@link #takeStandby} and {@link #convert}. */
+    private @Nullable StateMachine prepared;
 
     /** A build, and its profile on this node. */
     public record Build(InstanceProfile profile, StateMachineProvider provider) {
@@ -115,7 +123,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         return new VersionedReplicas(order, first, maker, snapshots, outputBytesMax, StateDigests.NONE);
     }
 
-    private BuildStore of(int version) {
+    BuildStore of(int version) {
         return ran.computeIfAbsent(
                 version,
                 key -> builds.stream()
@@ -154,14 +162,31 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public Replica create() {
+        closeLatest(); // first, so that two states never compete for memory
         int version = current;
         Replica replica = new Replica(create(version), version, this, outputBytesMax);
         replica.digests(digests);
+        latest = replica;
         return replica;
+    }
+
+    /** Closes the latest replica and its machines. */
+    void closeLatest() {
+        if (latest != null) {
+            latest.close();
+            latest = null;
+        }
+    }
+
+    /** Leaves the closing of the latest replica's machine to the instance that has taken it. */
+    void forgetLatest() {
+        latest = null;
     }
 
     @Override
     public void attach(Replica replica) {
+        closeLatest();
+        latest = replica;
         replica.versions(this);
         replica.digests(digests);
     }
@@ -209,12 +234,14 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     @Override
     public @Nullable StateMachine takeStandby(int to, EntryId activation, long chainDigest) {
         VersionTrial last = trial.getAndSet(null);
+        prepared = last == null ? null : last.takePrepared(current, to);
         VersionTrial.Standby standby = last == null ? null : last.take(to, activation, chainDigest);
         if (standby == null) {
             return null;
         }
         BuildStore next = of(standby.store().build());
         next.adopt(standby.store());
+        next.onMachine(standby.machine());
         ran.put(to, next);
         conversionNanos = 0;
         LOG.info(
@@ -241,29 +268,36 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
                     refusal);
             throw e;
         } finally {
+            Machines.close(prepared); // unless it has taken over
+            prepared = null;
             isConverting = false;
         }
     }
 
     private StateMachine transfer(StateMachine present, int from, BuildStore target, int to) throws IOException {
         long startNanos = System.nanoTime();
-        StateMachine next;
+        StateMachine next = prepared == null ? target.machine(to) : prepared;
+        prepared = next;
+        Takeover takeover;
         try {
-            next = target.machine(to);
-            StateTransfer.run(present, from, target.provider(), next, to);
+            takeover = Handover.run(present, from, target.provider(), next, to);
         } catch (StateTransfer.SourceException e) {
             throw new MachineLostException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             target.dispose();
             throw e;
         }
+        prepared = null;
+        target.onMachine(next);
         ran.put(to, target);
-        conversionNanos = System.nanoTime() - startNanos;
+        long elapsedNanos = System.nanoTime() - startNanos;
+        conversionNanos = takeover == Takeover.INSTANT ? 0 : elapsedNanos;
         LOG.info(
-                "switched to another version: from={}, to={}, conversionMillis={}",
+                "switched to another version: from={}, to={}, {}Millis={}",
                 from,
                 target.build().profile().label() + ", version " + to,
-                conversionNanos / 1_000_000);
+                takeover == Takeover.UNSUPPORTED ? "conversion" : "handover",
+                elapsedNanos / 1_000_000);
         return next;
     }
 
@@ -290,11 +324,13 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     /**
      * Starts the dry run of a version change, or joins the one that is running.
      *
+     * @param instance the instance that runs this store's replica
      * @return null if the instance switches in place, so that there is nothing to try
      * @throws VersionException if the version is not installed
      * @throws IOException if it does not accept the current version's state
      */
-    public synchronized @Nullable VersionTrial tryOut(VersionTrial.Request request) throws IOException {
+    public synchronized @Nullable VersionTrial tryOut(Instance instance, VersionTrial.Request request)
+            throws IOException {
         int from = current;
         if (canSwitchInPlace(from, request.version())) {
             return null;
@@ -305,7 +341,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
             return last;
         }
         endTrial();
-        VersionTrial next = VersionTrial.start(this, target, request);
+        VersionTrial next = VersionTrial.start(instance, this, from, target, request);
         trial.set(next);
         return next;
     }
@@ -332,6 +368,15 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         if (of(version) != running()) {
             of(version).dispose();
         }
+    }
+
+    @Override
+    public void close(StateMachine machine) {
+        Machines.close(machine);
+    }
+
+    int outputBytesMax() {
+        return outputBytesMax;
     }
 
     @Override
@@ -400,6 +445,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     @Override
     public void dispose() {
         endTrial();
+        closeLatest();
         builds.forEach(BuildStore::dispose);
     }
 }

@@ -120,5 +120,9 @@ final class MachineFactory {
         if (processes != null) {
             processes.dispose();
         }
+        ThreadedMachine last = threaded;
+        if (last != null) {
+            last.awaitClosed();
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.shadow;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.HangDetector;
+import io.dsfm.ratis.version.Machines;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -31,33 +32,45 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread calls it; any thread may close it.
  */
-final class ThreadedMachine implements StateMachine {
+final class ThreadedMachine implements StateMachine, AutoCloseable {
 
     private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(1);
     /** For operations on the whole state, which a new machine would only start over. */
     private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
     private static final long CHECK_MILLIS = 50;
+    private static final long CLOSE_MILLIS = 1_000;
 
     private final ExecutorService executor;
     private final Duration timeout;
-    private volatile long threadId;
     private volatile boolean isHanging;
+    private volatile @Nullable Thread thread;
+    /** Confined to the dedicated thread. */
     private @Nullable StateMachine machine;
 
     /** Creates an empty wrapper. Call {@link #begin} next. */
     ThreadedMachine(String label, Duration timeout) {
         this.timeout = timeout;
         this.executor = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = Daemons.named("shadow-" + label).newThread(task);
-            threadId = thread.getId();
-            return thread;
+            Thread created = Daemons.named("shadow-" + label).newThread(() -> work(task));
+            thread = created;
+            return created;
         });
+    }
+
+    /** Runs the executor's worker, which ends when the wrapper is closed. */
+    private void work(Runnable worker) {
+        try {
+            worker.run();
+        } finally {
+            Thread.interrupted(); // an interrupt would abort the machine's I/O
+            Machines.close(machine);
+        }
     }
 
     /** Creates the state machine on the dedicated thread, since its constructor may hang too. */
     void begin(Supplier<StateMachine> source) {
-        machine = call(CREATE_TIMEOUT, source::get);
+        call(CREATE_TIMEOUT, () -> machine = source.get());
     }
 
     private StateMachine machine() {
@@ -94,7 +107,8 @@ final class ThreadedMachine implements StateMachine {
             try {
                 return result.get(CHECK_MILLIS, TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
-                long cpuNanos = ManagementFactory.getThreadMXBean().getThreadCpuTime(threadId);
+                long cpuNanos = ManagementFactory.getThreadMXBean()
+                        .getThreadCpuTime(Objects.requireNonNull(thread).getId());
                 detector = detector == null ? new HangDetector(limit.toNanos(), cpuNanos) : detector;
                 if (executor.isShutdown() || detector.isHanging(System.nanoTime() - startNanos, cpuNanos)) {
                     throw e;
@@ -108,8 +122,22 @@ final class ThreadedMachine implements StateMachine {
         return isHanging;
     }
 
-    void close() {
+    /** Stops the dedicated thread, which closes the machine once its current call has returned. */
+    @Override
+    public void close() {
         executor.shutdownNow();
+    }
+
+    /** After {@link #close}, waits a bounded time for the machine to be closed, unless it hangs. */
+    void awaitClosed() {
+        Thread last = thread;
+        try {
+            if (last != null && !isHanging) {
+                last.join(CLOSE_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
