@@ -34,6 +34,7 @@
         <module>dsfm-statemachine-api</module>
         <module>dsfm-ratis/client</module>
         <module>dsfm-ratis/service</module>
+        <module>dsfm-ratis/service-disk</module>
         <module>dsfm-ratis/node</module>
         <module>dsfm-ratis/cli</module>
         <module>dsfm-ratis/shaded</module>
@@ -80,6 +81,7 @@
         <gson.version>2.13.1</gson.version>
         <protobuf.version>4.36.2</protobuf.version>
         <ratis.version>3.3.0</ratis.version>
+        <rocksdb.version>11.8.1</rocksdb.version>
         <slf4j.version>2.0.20</slf4j.version>
         <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
         <uplot.version>1.6.30</uplot.version>

@@ -1,0 +1,158 @@
+package io.dsfm.service.disk;
+
+import java.io.IOError;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.rocksdb.AbstractNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.TablePropertiesCollectorFactory;
+import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A RocksDB database that is never reopened, and so has no write-ahead log. The store and each of its views hold a
+ * reference; the last to let go deletes the files.
+ *
+ * <p>Threading: thread-safe for those who hold a reference.
+ */
+final class Database {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Database.class);
+
+    private static final long MIB = 1 << 20;
+    private static final int WRITE_BUFFERS = 2;
+    private static final long WRITE_BUFFER_MAX_BYTES = 64 * MIB;
+    private static final int OPEN_FILES_MAX = 512;
+    private static final int BLOOM_BITS_PER_KEY = 10;
+
+    /** A file is compacted early if half of all its keys, or of this many consecutive ones, are tombstones. */
+    private static final int TOMBSTONE_WINDOW = 32_768;
+
+    private final AtomicInteger references = new AtomicInteger(1);
+    private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
+    private final ScratchDirectory directory;
+    private final WriteOptions writeOptions;
+    private final RocksDB rocks;
+
+    private Database(ScratchDirectory directory, long cacheBytes) throws RocksDBException {
+        this.directory = directory;
+        try {
+            writeOptions = own(new WriteOptions()).setDisableWAL(true);
+            rocks = own(RocksDB.open(options(cacheBytes), directory.path().toString()));
+        } catch (RocksDBException e) {
+            closeNatives();
+            throw e;
+        }
+    }
+
+    /** Opens an empty database, with one reference. The database owns the directory unless this throws. */
+    static Database open(ScratchDirectory directory, long cacheBytes) throws IOException {
+        warnIfInMemory(directory.path());
+        try {
+            return new Database(directory, cacheBytes);
+        } catch (RocksDBException e) {
+            throw failure(directory, e);
+        }
+    }
+
+    private Options options(long cacheBytes) {
+        long writeBufferBytes = Math.min(cacheBytes / 2 / WRITE_BUFFERS, WRITE_BUFFER_MAX_BYTES);
+        // Indexes and filters grow with the data, so they are cached in small partitions like any other block.
+        BlockBasedTableConfig tables = new BlockBasedTableConfig()
+                .setBlockCache(own(new LRUCache(cacheBytes - WRITE_BUFFERS * writeBufferBytes, -1, false, 0.5)))
+                .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY)))
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true);
+        Options options = own(new Options())
+                .setCreateIfMissing(true)
+                .setTableFormatConfig(tables)
+                .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                .setWriteBufferSize(writeBufferBytes)
+                .setMaxWriteBufferNumber(WRITE_BUFFERS)
+                .setMaxOpenFiles(OPEN_FILES_MAX)
+                .setAvoidFlushDuringShutdown(true)
+                .setAvoidUnnecessaryBlockingIO(true)
+                .setAllowFAllocate(false)
+                // Spreads write-back, so that syncing a finished file does not delay the Raft log's fsync.
+                .setBytesPerSync(MIB)
+                .setMaxManifestFileSize(16 * MIB)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setStatsDumpPeriodSec(0)
+                .setMaxLogFileSize(MIB)
+                .setKeepLogFileNum(2);
+        options.setTablePropertiesCollectorFactory(
+                List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        TOMBSTONE_WINDOW, TOMBSTONE_WINDOW / 2, 0.5))));
+        return options;
+    }
+
+    private static void warnIfInMemory(Path path) {
+        try {
+            String type = Files.getFileStore(path).type();
+            if (Set.of("tmpfs", "ramfs").contains(type)) {
+                LOG.warn(
+                        "the disk engine's files use memory, set 'directory' to a disk: directory={}, type={}",
+                        path,
+                        type);
+            }
+        } catch (IOException e) {
+            LOG.debug("unknown file system type: directory={}", path, e);
+        }
+    }
+
+    RocksDB rocks() {
+        return rocks;
+    }
+
+    WriteOptions writeOptions() {
+        return writeOptions;
+    }
+
+    IOError failure(RocksDBException cause) {
+        return new IOError(failure(directory, cause));
+    }
+
+    private static IOException failure(ScratchDirectory directory, RocksDBException cause) {
+        return new IOException(
+                "the disk engine failed: directory=" + directory.path() + ", " + cause.getMessage(), cause);
+    }
+
+    void retain() {
+        references.incrementAndGet();
+    }
+
+    void release() {
+        if (references.decrementAndGet() == 0) {
+            closeNatives();
+            directory.close();
+        }
+    }
+
+    private <T extends AbstractNativeReference> T own(T object) {
+        natives.push(object);
+        return object;
+    }
+
+    private void closeNatives() {
+        while (!natives.isEmpty()) {
+            natives.pop().close();
+        }
+    }
+}
