@@ -853,6 +853,7 @@
             <!-- Adds the tests tagged slow and the integration tests (*IT). -->
             <id>system</id>
             <modules>
+                <module>dsfm-ratis/bench/ledger</module>
                 <module>dsfm-ratis/bench/peers</module>
             </modules>
             <properties>
@@ -884,6 +885,13 @@
                     </plugin>
                 </plugins>
             </build>
+        </profile>
+        <profile>
+            <!-- Adds the ledger benchmark. -->
+            <id>ledger</id>
+            <modules>
+                <module>dsfm-ratis/bench/ledger</module>
+            </modules>
         </profile>
         <profile>
             <!-- Adds the peer benchmark, and downloads the systems that it compares. -->

@@ -1,0 +1,66 @@
+package io.dsfm.ratis.ledger;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Locale;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The program behind {@code run.sh}. */
+@Command(
+        name = "run.sh",
+        description = "Measures a ledger on the service library.",
+        subcommands = {Throughput.class, SnapshotPause.class},
+        mixinStandardHelpOptions = true,
+        showDefaultValues = true,
+        scope = CommandLine.ScopeType.INHERIT)
+public final class LedgerBench {
+
+    enum EngineName {
+        HEAP,
+        DISK;
+
+        String variant() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** What both commands need from the command line. */
+    static final class Common {
+
+        @Spec(Spec.Target.MIXEE)
+        CommandSpec spec;
+
+        PrintWriter out() {
+            return spec.commandLine().getOut();
+        }
+
+        void requirePositiveOptions() {
+            for (OptionSpec option : spec.options()) {
+                Object value = option.getValue();
+                if (value instanceof Integer number && number <= 0) {
+                    throw new ParameterException(
+                            spec.commandLine(), option.longestName() + " is " + number + "; accepted: 1 or more");
+                }
+            }
+        }
+    }
+
+    private LedgerBench() {}
+
+    /** An empty directory, which {@code run.sh} creates and deletes. */
+    static Path scratchDirectory() {
+        return Path.of(System.getProperty("dsfm.bench.scratch"));
+    }
+
+    /** Runs a command, and exits with its code. */
+    public static void main(String[] arguments) {
+        System.exit(new CommandLine(new LedgerBench())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(arguments));
+    }
+}

@@ -1,0 +1,69 @@
+package io.dsfm.ratis.ledger;
+
+import io.dsfm.ratis.ledger.proto.OpenRequest;
+import io.dsfm.ratis.ledger.proto.TransferRequest;
+import io.dsfm.service.wire.Envelope;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
+
+/** The same requests in the encoding of each ledger. */
+enum Requests {
+    TABLES {
+        @Override
+        byte[] open() {
+            OpenRequest request = OpenRequest.newBuilder()
+                    .setAccounts(ACCOUNTS_PER_OPEN)
+                    .setCents(OPENING_CENTS)
+                    .build();
+            return new Envelope("Open", request.toByteArray()).encode();
+        }
+
+        @Override
+        byte[] transfer(long from, long to, long cents) {
+            TransferRequest request = TransferRequest.newBuilder()
+                    .setFrom(from)
+                    .setTo(to)
+                    .setCents(cents)
+                    .build();
+            return new Envelope("Transfer", request.toByteArray()).encode();
+        }
+    },
+    SPI {
+        @Override
+        byte[] open() {
+            return ByteBuffer.allocate(SpiLedger.OPEN_BYTES)
+                    .put(SpiLedger.OPEN)
+                    .putInt(ACCOUNTS_PER_OPEN)
+                    .putLong(OPENING_CENTS)
+                    .array();
+        }
+
+        @Override
+        byte[] transfer(long from, long to, long cents) {
+            return ByteBuffer.allocate(SpiLedger.TRANSFER_BYTES)
+                    .put(SpiLedger.TRANSFER)
+                    .putLong(from)
+                    .putLong(to)
+                    .putLong(cents)
+                    .array();
+        }
+    };
+
+    static final int ACCOUNTS_PER_OPEN = 1_000;
+
+    /** Enough that no transfer is rejected. */
+    private static final long OPENING_CENTS = 1_000_000_000;
+
+    private static final int TRANSFER_CENTS_MAX = 10_000;
+
+    abstract byte[] open();
+
+    abstract byte[] transfer(long from, long to, long cents);
+
+    /** A transfer between two different accounts, chosen uniformly. */
+    byte[] randomTransfer(SplittableRandom random, int accounts) {
+        int from = random.nextInt(accounts);
+        int to = (from + random.nextInt(1, accounts)) % accounts;
+        return transfer(from + 1L, to + 1L, random.nextInt(1, TRANSFER_CENTS_MAX));
+    }
+}
