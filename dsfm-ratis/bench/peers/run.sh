@@ -17,7 +17,7 @@ usage: run.sh [SYSTEM...] [OPTION...]
   SYSTEM             any of ${ALL_SYSTEMS[*]} (default: all)
   --quick            fewer and shorter measurements, with cold JVMs
   --operations       snapshots, a leader kill and a rolling restart under load, for ${OPERATED_SYSTEMS[*]}
-  --stalls           DSFM only: the waits during snapshots, restarts, a version flip and garbage collections
+  --stalls           DSFM only: the waits during snapshots, restarts, failovers, upgrades and garbage collections
   --state MIB        with those two: the size of the state (default: 256; --stalls: 1024)
   --rate N           with those two: requests per second (default: 5000; garbage collection: 20000)
   --seconds N        with those two: the duration (default: 300; --stalls: 40, plus its events)

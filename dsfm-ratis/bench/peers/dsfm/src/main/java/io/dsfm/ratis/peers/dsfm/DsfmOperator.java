@@ -68,12 +68,14 @@ final class DsfmOperator implements Operator {
     }
 
     private String config(Node node) {
+        boolean hasShadow = node.index() == 0 && scenarioName().equals(StallScenarios.SHADOW);
+        String shadow = hasShadow ? ", " + StallScenarios.shadowVariant() : "";
         List<String> lines = new ArrayList<>(List.of(
                 "group: " + DsfmSystem.GROUP,
                 "node: " + DsfmSystem.id(node),
                 "data-directory: data",
                 "application: " + cluster.option(DsfmSystem.APPLICATION, CounterProvider.APPLICATION),
-                "variants: [" + cluster.option(DsfmSystem.VARIANTS, "") + "]",
+                "variants: [" + cluster.option(DsfmSystem.VARIANTS, "") + shadow + "]",
                 "release: " + cluster.option(DsfmSystem.RELEASE, ""),
                 cluster.option(DsfmSystem.MORE_SETTINGS, ""),
                 scenarioName().equals(StallScenarios.SNAPSHOTS) ? StallScenarios.snapshotThreshold(cluster) : "",
@@ -102,7 +104,12 @@ final class DsfmOperator implements Operator {
         return ask(node, NodeClient::glance);
     }
 
-    private Status ask(Node node, Function<NodeClient, CompletableFuture<Status>> request) throws IOException {
+    /** The last sequence that the node's shadow has compared. */
+    long comparedThrough(Node node) throws IOException {
+        return ask(node, NodeClient::differences).getComparisons(0).getLastSequence();
+    }
+
+    private <T> T ask(Node node, Function<NodeClient, CompletableFuture<T>> request) throws IOException {
         try {
             NodeClient connection = connections.computeIfAbsent(
                     node, key -> NodeClient.connect(DsfmSystem.clientAddress(key), DsfmSystem.GROUP, STATUS_TIMEOUT));
@@ -161,6 +168,8 @@ final class DsfmOperator implements Operator {
         return switch (scenarioName()) {
             case StallScenarios.SNAPSHOTS -> stalls::snapshots;
             case StallScenarios.UPGRADE -> stalls::upgrade;
+            case StallScenarios.FAILOVER -> stalls::failover;
+            case StallScenarios.SHADOW -> stalls::shadow;
             case StallScenarios.STEADY -> drill -> drill.idleUntil(1);
             default -> Operator.super.scenario();
         };

@@ -80,6 +80,10 @@ public final class DsfmSystem implements SystemUnderTest {
         Map<String, String> snapshots = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.SNAPSHOTS));
         Map<String, String> upgrade = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.UPGRADE));
         Map<String, String> steady = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.STEADY, "rate", "20000"));
+        Map<String, String> failover = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.FAILOVER));
+        Map<String, String> shadow = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.SHADOW));
+        Map<String, String> scanning =
+                Setup.merge(brief, Map.of(SCENARIO, StallScenarios.STEADY, VARIANTS, TableProvider.SCANNING));
         boolean isDefault = level == Release.COMMITTED;
         Extent extent = isDefault ? Extent.FULL : Extent.ON_REQUEST;
         return List.of(
@@ -91,6 +95,9 @@ public final class DsfmSystem implements SystemUnderTest {
                 Setup.stalls("snapshots, " + name + ", frozen view", durability, Setup.merge(snapshots, frozen))
                         .in(extent),
                 Setup.stalls("upgrade, " + name, durability, upgrade).in(extent),
+                Setup.stalls("leader kills, " + name, durability, failover).in(extent),
+                Setup.stalls("scanning digest, " + name, durability, scanning).in(extent),
+                Setup.stalls("shadow, " + name, durability, shadow).in(extent),
                 Setup.stalls("garbage collection, " + name, durability, steady).in(extent));
     }
 

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peers.dsfm;
 
 import io.dsfm.ratis.peers.Cluster;
+import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.Drill;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Operator;
@@ -13,6 +14,8 @@ record StallScenarios(DsfmOperator operator) {
 
     static final String SNAPSHOTS = "snapshots";
     static final String UPGRADE = "upgrade";
+    static final String FAILOVER = "failover";
+    static final String SHADOW = "shadow";
     static final String STEADY = "steady";
 
     /** More than a request takes up in the log. */
@@ -22,6 +25,7 @@ record StallScenarios(DsfmOperator operator) {
 
     private static final long LAG_MILLIS = 100;
     private static final int NEW_VERSION = 2;
+    private static final int KILLS = 3;
 
     /**
      * The setting that makes the first automatic snapshot due shortly after the warm-up and the pause of
@@ -72,6 +76,37 @@ record StallScenarios(DsfmOperator operator) {
         }
         pause(drill); // the restarted nodes are still compiling, so the comparison needs its own noise floor
         drill.event("version flip", () -> operator.command("activate", List.of(Integer.toString(NEW_VERSION))));
+    }
+
+    void failover(Drill drill) throws Exception {
+        pause(drill);
+        for (int kill = 1; kill <= KILLS; kill++) {
+            Node leader = drill.leader();
+            drill.event("leader kill", () -> drill.servers().kill(leader));
+            if (kill < KILLS) {
+                drill.event("restart after the kill", () -> restart(drill, leader));
+                pause(drill);
+            }
+        }
+    }
+
+    /** The entry of {@code variants} that gives a node a shadow. Its processes do not inherit the node's options. */
+    static String shadowVariant() {
+        int mebibytes = CountingStateMachine.STATE_MEBIBYTES;
+        return "{variant: " + TableProvider.FROZEN + ", role: shadow, process: {options: [-Xmx" + (512 + 2 * mebibytes)
+                + "m, -D" + CountingStateMachine.STATE_PROPERTY + "=" + mebibytes + "]}}";
+    }
+
+    /** Times how long the first node's shadow needs to compare the inputs so far, while the load continues. */
+    void shadow(Drill drill) throws Exception {
+        Node node = drill.servers().cluster().nodes().get(0);
+        pause(drill);
+        drill.event("shadow catching up", () -> {
+            long startNanos = System.nanoTime();
+            long sequence = operator.glance(node).getInstances(0).getSequence();
+            Drill.await("the shadow", Operator.TIMEOUT, () -> operator.comparedThrough(node) >= sequence);
+            drill.note("caughtUpSeconds", (System.nanoTime() - startNanos) / 1e9);
+        });
     }
 
     private static void pause(Drill drill) throws InterruptedException {
