@@ -47,10 +47,16 @@ record StallScenarios(DsfmOperator operator) {
                         () -> operator.glance(node).getSnapshotIndex() > 0);
             }
         });
-        drill.event("requested snapshot", drill::snapshot);
+        drill.event("requested snapshot", () -> snapshotAndFreeOldest(drill));
         drill.event(
                 "follower kill", () -> drill.servers().kill(drill.leaderLast().get(0)));
-        drill.event("requested snapshot, one node down", drill::snapshot);
+        drill.event("requested snapshot, one node down", () -> snapshotAndFreeOldest(drill));
+    }
+
+    /** The nodes free their oldest snapshot in the background. Its cost belongs to this event, not to the next. */
+    private static void snapshotAndFreeOldest(Drill drill) throws IOException, InterruptedException {
+        drill.snapshot();
+        pause(drill);
     }
 
     /** Installs a version that needs no conversion by a rolling restart, and activates it. One follower is killed. */
