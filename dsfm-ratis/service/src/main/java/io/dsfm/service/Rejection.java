@@ -14,8 +14,17 @@ public final class Rejection extends RuntimeException {
 
     /** Creates a rejection. The message is part of the output, so it must be deterministic. */
     public Rejection(Code code, String message) {
-        super(Objects.requireNonNull(message, "message"), null, false, false);
+        this(code, message, false);
+    }
+
+    private Rejection(Code code, String message, boolean hasStackTrace) {
+        super(Objects.requireNonNull(message, "message"), null, hasStackTrace, hasStackTrace);
         this.code = Objects.requireNonNull(code, "code");
+    }
+
+    /** Creates a rejection that records its stack trace, which is slower. It is meant for test tools. */
+    public static Rejection withStackTrace(Code code, String message) {
+        return new Rejection(code, message, true);
     }
 
     /** Why the call was rejected. */

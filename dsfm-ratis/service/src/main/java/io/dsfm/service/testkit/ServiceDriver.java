@@ -1,0 +1,195 @@
+package io.dsfm.service.testkit;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
+import io.dsfm.service.runtime.ServiceMachine;
+import io.dsfm.service.runtime.ServiceProvider;
+import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.service.wire.GeneratedTypes;
+import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.testkit.InputSource;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does for one machine what a node does: it numbers the inputs, and keeps the log time and the timers.
+ *
+ * <p>Failure: a handler's unexpected exception becomes the cause of an {@link AssertionError}. The driver stays usable.
+ */
+final class ServiceDriver implements AutoCloseable {
+
+    private record Timer(long deadlineNanos, long id) {}
+
+    private record Input(long index, long sequence, long timestampNanos, long clientId, int activeVersion)
+            implements InputContext {}
+
+    private final Map<Long, Timer> timersById = new HashMap<>();
+    private final TreeSet<Timer> timers =
+            new TreeSet<>(Comparator.comparingLong(Timer::deadlineNanos).thenComparingLong(Timer::id));
+    private final List<Message> events = new ArrayList<>();
+    private ServiceProvider provider;
+    private GeneratedTypes types;
+    private ServiceMachine machine;
+    private long sequence;
+    private long nowNanos = InputSource.START_NANOS;
+
+    ServiceDriver(ServiceProvider provider) {
+        this.provider = provider;
+        this.types = new GeneratedTypes(provider.hostedClass().getClassLoader());
+        this.machine = provider.create();
+    }
+
+    ServiceProvider provider() {
+        return provider;
+    }
+
+    ServiceMachine machine() {
+        return machine;
+    }
+
+    long nowNanos() {
+        return nowNanos;
+    }
+
+    /** The events so far; the caller clears the list. */
+    List<Message> events() {
+        return events;
+    }
+
+    int timerCount() {
+        return timers.size();
+    }
+
+    /** The earliest deadline, or {@link Long#MAX_VALUE} if there is no timer. */
+    long nextDeadlineNanos() {
+        return timers.isEmpty() ? Long.MAX_VALUE : timers.first().deadlineNanos();
+    }
+
+    Message parse(Descriptor type, byte[] bytes) {
+        return GeneratedTypes.parse(types.prototype(type), bytes);
+    }
+
+    /** Executes a command or a query. */
+    Reply call(MethodDescriptor method, byte[] bytes, long clientId) {
+        ByteBuffer input = ByteBuffer.wrap(bytes).asReadOnlyBuffer();
+        Output output = new Output();
+        if (Schema.isQuery(method)) {
+            output.reply(machine.query(input, output::markFailed));
+        } else {
+            machine.execute(next(clientId), input, output);
+        }
+        output.throwIfFailed(method.getName());
+        return Reply.decode(ByteBuffer.wrap(output.reply));
+    }
+
+    /** Fires the earliest timer at its deadline, unless that is after {@code endNanos}. Returns whether it did. */
+    boolean tryFire(long endNanos) {
+        if (timers.isEmpty() || nextDeadlineNanos() > endNanos) {
+            return false;
+        }
+        Timer timer = timers.first();
+        Output output = new Output();
+        output.cancelTimer(timer.id());
+        moveTo(timer.deadlineNanos());
+        machine.onTimer(next(InputContext.NO_CLIENT), timer.id(), output);
+        output.throwIfFailed("timer " + timer.id());
+        return true;
+    }
+
+    /** Sets the log time, unless it is already later. */
+    void moveTo(long timeNanos) {
+        nowNanos = Math.max(nowNanos, timeNanos);
+    }
+
+    /** Continues with a new machine, restored from a snapshot. If that fails, the old machine stays. */
+    void replace(ServiceProvider next) throws IOException {
+        ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+        machine.writeSnapshot(snapshot);
+        ServiceMachine restored = next.create();
+        ServiceMachine unneeded = restored;
+        try {
+            ByteArrayInputStream in = new ByteArrayInputStream(snapshot.toByteArray());
+            if (next.specificationVersion() == provider.specificationVersion()) {
+                restored.restoreSnapshot(in);
+            } else {
+                restored.restoreSnapshot(provider.specificationVersion(), in);
+            }
+            unneeded = machine;
+        } finally {
+            unneeded.close();
+        }
+        machine = restored;
+        provider = next;
+        types = new GeneratedTypes(next.hostedClass().getClassLoader());
+    }
+
+    @Override
+    public void close() {
+        machine.close();
+    }
+
+    private Input next(long clientId) {
+        sequence++;
+        return new Input(sequence, sequence, nowNanos, clientId, provider.specificationVersion());
+    }
+
+    private final class Output implements Outputs {
+
+        private byte[] reply = {};
+        private @Nullable Throwable failure;
+
+        @Override
+        public void reply(byte[] bytes, int offset, int length) {
+            reply = Arrays.copyOfRange(bytes, offset, offset + length);
+        }
+
+        @Override
+        public void event(int type, byte[] bytes, int offset, int length) {
+            Envelope event = Envelope.decode(ByteBuffer.wrap(bytes, offset, length));
+            Descriptor declared = provider.model().message(event.name());
+            events.add(parse(Objects.requireNonNull(declared, event.name()), event.body()));
+        }
+
+        @Override
+        public void scheduleTimer(long timerId, long deadlineNanos) {
+            cancelTimer(timerId);
+            Timer timer = new Timer(deadlineNanos, timerId);
+            timersById.put(timerId, timer);
+            timers.add(timer);
+        }
+
+        @Override
+        public void cancelTimer(long timerId) {
+            Timer timer = timersById.remove(timerId);
+            if (timer != null) {
+                timers.remove(timer);
+            }
+        }
+
+        @Override
+        public void markFailed(Throwable cause) {
+            failure = cause;
+        }
+
+        void throwIfFailed(String handler) {
+            if (failure != null) {
+                throw new AssertionError("the handler of " + handler + " threw " + failure, failure);
+            }
+        }
+    }
+}

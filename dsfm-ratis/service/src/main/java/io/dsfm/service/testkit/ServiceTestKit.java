@@ -1,0 +1,191 @@
+package io.dsfm.service.testkit;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
+import io.dsfm.service.Service;
+import io.dsfm.service.Services;
+import io.dsfm.service.State;
+import io.dsfm.service.runtime.ServiceMachine;
+import io.dsfm.service.runtime.ServiceProvider;
+import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.testkit.Recording;
+import io.dsfm.statemachine.testkit.StateMachineTestKit;
+import io.dsfm.statemachine.testkit.TestKitReport;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * A property-based test of a service, with calls that it generates from the .proto file.
+ *
+ * <pre>{@code
+ * ServiceTestKit.of(Ledger.class)
+ *         .invariant("no overdraft", state -> state.table("accounts", Keys.LONG, Account.getDefaultInstance())
+ *                 .scan().stream().allMatch(row -> row.value().getCents() >= 0))
+ *         .run();
+ * }</pre>
+ *
+ * <p>It checks that no handler throws anything but a rejection, that no call changes a field, and that the invariants hold.
+ * It also makes the checks of {@link StateMachineTestKit}, on every storage engine on the class path.
+ *
+ * <p>Threading: one thread.
+ *
+ * <p>Failure: {@link #run} throws {@link AssertionError}. An invalid setting throws {@link IllegalArgumentException}.
+ */
+public final class ServiceTestKit {
+
+    private static final int DEFAULT_COUNT = 2_000;
+    private static final int WEIGHT_MAX = 1_000;
+    /** Engines differ only in storage, and the disk is slow, so their comparison is shorter. */
+    private static final int ENGINE_COUNT_DIVISOR = 4;
+
+    private final List<StateMachineProvider> providers;
+    private final ServiceProvider heap;
+    private final Map<String, Integer> weights = new HashMap<>();
+    private final List<Workload.Example> examples = new ArrayList<>();
+    private final List<String> allowed = new ArrayList<>();
+    private final List<Consumer<StateMachineTestKit>> settings = new ArrayList<>();
+    private boolean isReplay;
+    private long seed = 1;
+    private int count = DEFAULT_COUNT;
+
+    private ServiceTestKit(Class<?> service) {
+        providers = new ArrayList<>(Services.variants(service));
+        heap = (ServiceProvider) providers.get(0);
+    }
+
+    /**
+     * Tests a service class.
+     *
+     * @throws IllegalArgumentException if the class is not a valid service
+     */
+    public static ServiceTestKit of(Class<?> service) {
+        return new ServiceTestKit(service);
+    }
+
+    /** Checks that another implementation of the service has the same outputs and tables. */
+    public ServiceTestKit beside(Class<?> implementation) {
+        providers.add(Services.variant(implementation, "heap"));
+        return this;
+    }
+
+    /**
+     * Checks a property of the tables after each command or timer that changes them.
+     *
+     * @param holds reads tables through {@link State#table}, and returns false or throws if the property is violated
+     */
+    public ServiceTestKit invariant(String name, Predicate<State> holds) {
+        return configure(kit -> kit.invariant(name, machine -> holds.test(((ServiceMachine) machine).reader())));
+    }
+
+    /** Sets how often a method is called, relative to the others: from 0 (never) to 1,000. The default is 1. */
+    public ServiceTestKit weight(String method, int weight) {
+        if (weight < 0 || weight > WEIGHT_MAX) {
+            throw new IllegalArgumentException(
+                    "weight out of range: weight=" + weight + ", accepted: 0 to " + WEIGHT_MAX);
+        }
+        weights.put(Calls.method(heap, method).getName(), weight);
+        return this;
+    }
+
+    /** Adds an example request. The run starts with the examples in order, and later repeats and varies them. */
+    public ServiceTestKit example(String method, Message request) {
+        MethodDescriptor rpc = Calls.method(heap, method);
+        examples.add(Workload.Example.of(rpc, Calls.encode(rpc, request)));
+        return this;
+    }
+
+    /** Like {@link #example(String, Message)}, with the request in JSON. */
+    public ServiceTestKit example(String method, String json) {
+        MethodDescriptor rpc = Calls.method(heap, method);
+        examples.add(Workload.Example.of(rpc, Calls.encode(heap, rpc, json)));
+        return this;
+    }
+
+    /** Sets the random seed; the default is 1. */
+    public ServiceTestKit seed(long newSeed) {
+        seed = newSeed;
+        return this;
+    }
+
+    /** Sets the number of commands to generate; the default is 2,000. */
+    public ServiceTestKit count(int newCount) {
+        if (newCount < 1) {
+            throw new IllegalArgumentException("nothing to execute: count=" + newCount + ", accepted: from 1");
+        }
+        count = newCount;
+        return this;
+    }
+
+    /**
+     * Exempts fields from the search for state, and code from the bytecode scan. Use it for what cannot affect results,
+     * such as metrics.
+     *
+     * @param prefix a prefix of qualified names, such as {@code com.example.Ledger.callCounter}
+     */
+    public ServiceTestKit allow(String prefix) {
+        if (prefix.isBlank()) {
+            throw new IllegalArgumentException("everything would be allowed: prefix='" + prefix + "'");
+        }
+        allowed.add(prefix);
+        return configure(kit -> kit.allow(prefix));
+    }
+
+    /** Checks a counterexample from a failure message, instead of the generated calls. */
+    public ServiceTestKit replay(Recording recording) {
+        isReplay = true;
+        return configure(kit -> kit.replay(recording));
+    }
+
+    /** Changes other settings of the underlying kit, as in {@code configure(StateMachineTestKit::inThisProcessOnly)}. */
+    public ServiceTestKit configure(Consumer<StateMachineTestKit> setting) {
+        settings.add(setting);
+        return this;
+    }
+
+    /** Runs the test. If a method never succeeded, it prints a warning. */
+    public ServiceTestReport run() {
+        Workload workload = Workload.generate(
+                heap,
+                isReplay
+                        ? new Workload.Plan(seed, 0, weights, List.of(), allowed)
+                        : new Workload.Plan(seed, count, weights, examples, allowed));
+        // The heap engine goes first and alone, since shrinking a counterexample creates thousands of instances.
+        workload.throwIfFailed(kit(workload, List.of(heap), count));
+        TestKitReport checks = kit(workload, List.of(heap), count).run();
+        if (providers.size() > 1) {
+            boolean hasOneClass = providers.stream().allMatch(other -> other.hostedClass() == heap.hostedClass());
+            kit(workload, providers, hasOneClass ? count / ENGINE_COUNT_DIVISOR + 1 : count)
+                    .inThisProcessOnly()
+                    .run();
+        }
+        ServiceTestReport report = new ServiceTestReport(
+                providers.stream().map(StateMachineProvider::variant).toList(), workload.successes(), checks);
+        if (!isReplay && !report.neverSucceeded().isEmpty()) {
+            System.getLogger(ServiceTestKit.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "every call was rejected, so add an example() of each method: service="
+                                    + heap.hostedClass().getName() + ", methods=" + report.neverSucceeded());
+        }
+        return report;
+    }
+
+    private StateMachineTestKit kit(Workload workload, List<StateMachineProvider> variants, int commands) {
+        StateMachineTestKit kit = StateMachineTestKit.of(variants.toArray(StateMachineProvider[]::new))
+                .inputs(workload::commands)
+                .queries(workload::queries)
+                .rejections(reply -> Reply.decode(ByteBuffer.wrap(reply)).code() != null)
+                .outputBytes(heap.hostedClass().getAnnotation(Service.class).outputBytes())
+                .seed(seed)
+                // The last tenth is for malformed inputs.
+                .count(((long) commands + examples.size()) * 10 / 9 + 1);
+        settings.forEach(setting -> setting.accept(kit));
+        return kit;
+    }
+}

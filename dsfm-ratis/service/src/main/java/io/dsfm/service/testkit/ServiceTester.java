@@ -1,0 +1,212 @@
+package io.dsfm.service.testkit;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Message;
+import io.dsfm.service.Code;
+import io.dsfm.service.Keys;
+import io.dsfm.service.Rejection;
+import io.dsfm.service.Services;
+import io.dsfm.service.Table;
+import io.dsfm.service.runtime.ServiceProvider;
+import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.Reply;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Runs a service without nodes, for example-based tests.
+ *
+ * <pre>{@code
+ * try (ServiceTester ledger = ServiceTester.of(Ledger.class)) {
+ *     OpenReply ann = ledger.call("Open", "{\"cents\": 500}");
+ *     ledger.call("Hold", HoldRequest.newBuilder().setAccount(ann.getId()).setCents(100).setSeconds(60).build());
+ *     ledger.advance(Duration.ofMinutes(1));
+ *     assertEquals(1, ledger.events(HoldExpired.class).size());
+ * }
+ * }</pre>
+ *
+ * <p>Log time starts at 2024-01-01T00:00:00Z. It passes, and timers fire, only in {@link #advance}.
+ *
+ * <p>Threading: one thread.
+ *
+ * <p>Failure: a rejected call throws {@link Rejection}. Any other exception from a handler becomes the cause of an
+ * {@link AssertionError}. Either way the call is undone, and the tester stays usable.
+ */
+public final class ServiceTester implements AutoCloseable {
+
+    /** A timer that keeps rescheduling itself without a delay would otherwise never let time pass. */
+    private static final int CHAINED_FIRINGS_MAX = 100_000;
+
+    private static final Instant LAST_INSTANT = Instant.EPOCH.plusNanos(Long.MAX_VALUE - 1);
+
+    private final ServiceDriver driver;
+    private long clientId = 1;
+
+    private ServiceTester(Class<?> service, String engine) {
+        this.driver = new ServiceDriver((ServiceProvider) Services.variant(service, engine));
+    }
+
+    /**
+     * Starts a service with empty tables on the heap.
+     *
+     * @throws IllegalArgumentException if the class is not a valid service
+     */
+    public static ServiceTester of(Class<?> service) {
+        return of(service, "heap");
+    }
+
+    /** Starts a service on a storage engine, such as {@code disk}. Close the tester to delete the engine's files. */
+    public static ServiceTester of(Class<?> service, String engine) {
+        return new ServiceTester(service, engine);
+    }
+
+    /**
+     * Calls a command or a query, and returns the response.
+     *
+     * @param method the name of the rpc, such as {@code Transfer}
+     * @throws IllegalArgumentException if there is no such rpc, or if it takes another type
+     */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+    public <R extends Message> R call(String method, Message request) {
+        MethodDescriptor rpc = Calls.method(driver.provider(), method);
+        return (R) call(rpc, Calls.encode(rpc, request));
+    }
+
+    /** Like {@link #call(String, Message)}, with the request in JSON, as on the command line. */
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+    public <R extends Message> R call(String method, String json) {
+        MethodDescriptor rpc = Calls.method(driver.provider(), method);
+        return (R) call(rpc, Calls.encode(driver.provider(), rpc, json));
+    }
+
+    /** Like {@link #call(String, Message)}, for use inside an expression. */
+    public <R extends Message> R call(String method, Message request, Class<R> response) {
+        return response.cast(this.<Message>call(method, request));
+    }
+
+    /** Like {@link #call(String, String)}, for use inside an expression. */
+    public <R extends Message> R call(String method, String json, Class<R> response) {
+        return response.cast(this.<Message>call(method, json));
+    }
+
+    private Message call(MethodDescriptor method, byte[] bytes) {
+        if (!Schema.isQuery(method)) {
+            driver.events().clear();
+        }
+        Reply reply = driver.call(method, bytes, clientId);
+        Code code = reply.code();
+        if (code != null) {
+            throw Rejection.withStackTrace(code, reply.message());
+        }
+        return driver.parse(method.getOutputType(), reply.response());
+    }
+
+    /** Sets the caller of later commands, which must be positive. The default is 1. */
+    public ServiceTester clientId(long id) {
+        if (id < 1) {
+            throw new IllegalArgumentException("client id out of range: id=" + id + ", accepted: 1 or more");
+        }
+        clientId = id;
+        return this;
+    }
+
+    /** The log time. */
+    public Instant now() {
+        return Instant.EPOCH.plusNanos(driver.nowNanos());
+    }
+
+    /** Lets time pass, and fires each timer at its deadline. A duration of zero fires the timers that are already due. */
+    public ServiceTester advance(Duration duration) {
+        if (duration.isNegative() || duration.compareTo(Duration.between(now(), LAST_INSTANT)) > 0) {
+            throw new IllegalArgumentException(
+                    "duration out of range: duration=" + duration + ", accepted: from zero until " + LAST_INSTANT);
+        }
+        long endNanos = driver.nowNanos() + duration.toNanos();
+        driver.events().clear();
+        long instantNanos = driver.nowNanos();
+        long firingsLeft = driver.timerCount() + (long) CHAINED_FIRINGS_MAX;
+        while (driver.tryFire(endNanos)) {
+            if (driver.nowNanos() > instantNanos) {
+                instantNanos = driver.nowNanos();
+                firingsLeft = driver.timerCount() + (long) CHAINED_FIRINGS_MAX;
+            } else if (--firingsLeft == 0) {
+                throw new AssertionError("timers keep scheduling timers that are already due: now=" + now());
+            }
+        }
+        driver.moveTo(endNanos);
+        return this;
+    }
+
+    /** The events of the last command or {@link #advance}, in order. */
+    public List<Message> events() {
+        return List.copyOf(driver.events());
+    }
+
+    /** The events of one type from the last command or {@link #advance}, in order. */
+    public <E extends Message> List<E> events(Class<E> type) {
+        return driver.events().stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    /** The number of timers that are scheduled. */
+    public int pendingTimers() {
+        return driver.timerCount();
+    }
+
+    /**
+     * Returns a read-only view of a table, which follows later calls, restarts and upgrades. The arguments are those of
+     * {@link io.dsfm.service.State#table}.
+     *
+     * @throws IllegalArgumentException if the service does not declare such a table
+     */
+    @SuppressWarnings("unchecked")
+    public <K, V extends Message> Table<K, V> table(String name, Keys<K> keys, V prototype) {
+        var unused = driver.machine().reader().table(name, keys, prototype);
+        return (Table<K, V>) Proxy.newProxyInstance(
+                Table.class.getClassLoader(), new Class<?>[] {Table.class}, (proxy, method, arguments) -> {
+                    try {
+                        return method.invoke(driver.machine().reader().table(name, keys, prototype), arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+    }
+
+    /** Continues with a new instance, restored from a snapshot. Tables and timers survive, and fields do not. */
+    public ServiceTester restart() {
+        try {
+            driver.replace(driver.provider());
+        } catch (IOException e) {
+            throw new AssertionError("the service cannot restore its own snapshot: " + e.getMessage(), e);
+        }
+        return this;
+    }
+
+    /**
+     * Continues with another version of the service, earlier or later, and runs its migration.
+     *
+     * @throws IllegalArgumentException if a group would refuse the activation; the present version then continues
+     */
+    public ServiceTester upgrade(Class<?> service) {
+        ServiceProvider next =
+                (ServiceProvider) Services.variant(service, driver.provider().engine());
+        if (!next.application().equals(driver.provider().application())) {
+            throw new IllegalArgumentException("a different application: application=" + next.application()
+                    + ", accepted: " + driver.provider().application());
+        }
+        try {
+            driver.replace(next);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(service.getName() + " refuses the state: " + e.getMessage(), e);
+        }
+        return this;
+    }
+
+    @Override
+    public void close() {
+        driver.close();
+    }
+}

@@ -1,0 +1,284 @@
+package io.dsfm.service.testkit;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.Message;
+import io.dsfm.service.runtime.ServiceMachine;
+import io.dsfm.service.runtime.ServiceProvider;
+import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.service.wire.GeneratedTypes;
+import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.testkit.InputSource;
+import io.dsfm.statemachine.testkit.ReachableCode;
+import io.dsfm.statemachine.testkit.Recording;
+import io.dsfm.statemachine.testkit.SeededRandom;
+import io.dsfm.statemachine.testkit.StateMachineTestKit;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of a test run. They are generated while one instance executes them, so that requests can use the ids from
+ * earlier responses. That instance's fields are watched meanwhile.
+ */
+final class Workload {
+
+    /** What the test has configured. */
+    record Plan(long seed, int count, Map<String, Integer> weights, List<Example> examples, List<String> allowed) {}
+
+    /** A request that the test has supplied. */
+    record Example(MethodDescriptor method, Message request) {
+
+        static Example of(MethodDescriptor method, byte[] call) {
+            byte[] body = Envelope.decode(ByteBuffer.wrap(call)).body();
+            return new Example(
+                    method, GeneratedTypes.parse(DynamicMessage.getDefaultInstance(method.getInputType()), body));
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Call(byte[] bytes, long clientId, long stepNanos) {}
+
+    private static final int QUERY_ONE_IN = 4;
+    private static final int DEADLINE_ONE_IN = 48;
+    private static final int FIRINGS_PER_CALL_MAX = 64;
+    /** Time does not jump to deadlines more than 100 years away. */
+    private static final long LAST_NANOS = InputSource.START_NANOS + 100L * 365 * 86_400 * 1_000_000_000L;
+
+    /** Supplies the SPI kit's usual client ids and time steps. */
+    private static final InputSource USUAL = random -> new byte[0];
+
+    private final Plan plan;
+    private final ServiceDriver driver;
+    private final SeededRandom random;
+    private final MessageGenerator messages;
+    private final FieldWatch fields;
+    private final List<Call> commands = new ArrayList<>();
+    private final List<Call> queries = new ArrayList<>();
+    private final Map<String, Long> successes = new LinkedHashMap<>();
+    /** The commands and timers so far, in the syntax of a {@link Recording}. */
+    private final List<String> steps = new ArrayList<>();
+
+    private @Nullable AssertionError failure;
+    private byte @Nullable [] failedQuery;
+
+    private Workload(Plan plan, ServiceDriver driver) {
+        this.plan = plan;
+        this.driver = driver;
+        this.random = new SeededRandom(plan.seed());
+        this.messages = new MessageGenerator(random);
+        this.fields = new FieldWatch(
+                driver.machine().service(), ReachableCode.staticFields(driver.provider()), plan.allowed());
+    }
+
+    /**
+     * Generates the calls.
+     *
+     * @throws AssertionError if a call changes a field
+     */
+    static Workload generate(ServiceProvider provider, Plan plan) {
+        try (ServiceDriver driver = new ServiceDriver(provider)) {
+            Workload workload = new Workload(plan, driver);
+            workload.generate(provider.model().service().getMethods());
+            return workload;
+        }
+    }
+
+    private void generate(List<MethodDescriptor> methods) {
+        List<MethodDescriptor> commandDraws = new ArrayList<>();
+        List<MethodDescriptor> queryDraws = new ArrayList<>();
+        for (MethodDescriptor method : methods) {
+            int weight = plan.weights().getOrDefault(method.getName(), 1);
+            for (int i = 0; i < weight; i++) {
+                successes.put(method.getName(), 0L);
+                (Schema.isQuery(method) ? queryDraws : commandDraws).add(method);
+            }
+        }
+        plan.examples().forEach(example -> call(example.method(), example.request()));
+        for (int i = 0; i < plan.count() && failure == null; i++) {
+            callAny(commandDraws);
+            if (commandDraws.isEmpty() || random.chance(1, QUERY_ONE_IN)) {
+                callAny(queryDraws);
+            }
+        }
+    }
+
+    private void callAny(List<MethodDescriptor> draws) {
+        if (draws.isEmpty()) {
+            return;
+        }
+        MethodDescriptor method = draws.get(random.below(draws.size()));
+        List<Example> examples = plan.examples().stream()
+                .filter(example -> example.method().equals(method))
+                .toList();
+        if (examples.isEmpty() || random.chance(1, 3)) {
+            call(method, messages.next(method.getInputType(), driver.nowNanos()));
+        } else {
+            Message example = examples.get(random.below(examples.size())).request();
+            call(method, random.chance(1, 4) ? example : messages.vary(example, driver.nowNanos()));
+        }
+    }
+
+    private void call(MethodDescriptor method, Message request) {
+        byte[] bytes = Calls.encode(method, request);
+        long clientId = USUAL.clientId(random);
+        long endNanos = driver.nowNanos();
+        if (Schema.isQuery(method)) {
+            queries.add(new Call(bytes, clientId, 0));
+        } else {
+            // The examples come first, and no timer should get between them.
+            boolean isJump = commands.size() > plan.examples().size()
+                    && random.chance(1, DEADLINE_ONE_IN)
+                    && driver.nextDeadlineNanos() < LAST_NANOS;
+            endNanos = Math.max(endNanos + USUAL.stepNanos(random), isJump ? driver.nextDeadlineNanos() : 0);
+            commands.add(new Call(bytes, clientId, endNanos - driver.nowNanos()));
+        }
+        for (int left = FIRINGS_PER_CALL_MAX;
+                left > 0 && !Schema.isQuery(method) && driver.nextDeadlineNanos() <= endNanos;
+                left--) {
+            long dueNanos = endNanos;
+            record("timers 1 deadline+0 1");
+            watch(() -> driver.tryFire(dueNanos), null);
+        }
+        if (!Schema.isQuery(method)) {
+            record("input 1 " + (endNanos - driver.nowNanos()) + " " + clientId + " "
+                    + HexFormat.of().formatHex(bytes));
+        }
+        driver.moveTo(endNanos);
+        boolean hadFailed = failure != null;
+        watch(() -> learn(method, request, driver.call(method, bytes, clientId)), bytes);
+        if (Schema.isQuery(method) && !hadFailed && failure != null) {
+            failedQuery = bytes;
+        }
+    }
+
+    private void record(String step) {
+        if (failure == null) {
+            steps.add(step);
+        }
+    }
+
+    private void learn(MethodDescriptor method, Message request, Reply reply) {
+        if (reply.code() == null) {
+            successes.merge(method.getName(), 1L, Long::sum);
+            messages.remember(request);
+            driver.events().forEach(messages::remember);
+            messages.remember(driver.parse(method.getOutputType(), reply.response()));
+        }
+        driver.events().clear();
+    }
+
+    /** Runs a call, or a timer if {@code call} is null, and checks that it leaves the fields alone. */
+    private void watch(Runnable step, byte @Nullable [] call) {
+        try {
+            step.run();
+        } catch (AssertionError e) {
+            failure = failure != null
+                    ? failure
+                    : new AssertionError(e.getMessage() + "\n  call: " + text(call), e.getCause());
+        }
+        Optional<Field> changed = fields.changed();
+        if (changed.isPresent()) {
+            String name = FieldWatch.name(changed.get());
+            throw new AssertionError("state outside the tables: the "
+                    + (Modifier.isStatic(changed.get().getModifiers()) ? "static field " : "field ") + name + " changed"
+                    + "\n  call: " + text(call)
+                    + "\n  Fields are not rolled back, compared or saved in snapshots. Keep the state in a table, or, if it"
+                    + " cannot affect results, call allow(\"" + name + "\").");
+        }
+    }
+
+    private String text(byte @Nullable [] call) {
+        return call == null ? "a timer" : driver.provider().textFormat().formatInput(ByteBuffer.wrap(call));
+    }
+
+    /** For each method that was called, how often it succeeded. */
+    Map<String, Long> successes() {
+        return successes;
+    }
+
+    /**
+     * Throws if a handler's exception ended the generation.
+     *
+     * @param kit replays the steps up to the exception, to find the few that cause it
+     */
+    void throwIfFailed(StateMachineTestKit kit) {
+        if (failure == null) {
+            return;
+        }
+        byte[] query = failedQuery;
+        if (query != null) {
+            // The SPI has no way to mark an answer as failed, so the kit sees the exception only through an invariant.
+            kit.invariant(text(query) + " does not throw", machine -> {
+                ((ServiceMachine) machine).query(ByteBuffer.wrap(query), cause -> {
+                    if (cause instanceof RuntimeException unchecked) {
+                        throw unchecked;
+                    }
+                    throw new AssertionError(cause);
+                });
+                return true;
+            });
+        }
+        if (!steps.isEmpty()) {
+            kit.replay(Recording.of(steps.toArray(String[]::new)))
+                    .inThisProcessOnly()
+                    .run();
+        }
+        throw failure;
+    }
+
+    /** Returns the commands, with their callers and times. */
+    InputSource commands() {
+        return new Source(commands, false);
+    }
+
+    /** Returns the queries in random order, since the SPI kit asks for only a few. */
+    InputSource queries() {
+        return new Source(queries, true);
+    }
+
+    private static final class Source implements InputSource {
+
+        private final List<Call> calls;
+        private final boolean isShuffled;
+        private int next;
+        private Call last = new Call(new byte[0], 1, 0);
+
+        Source(List<Call> calls, boolean isShuffled) {
+            this.calls = calls;
+            this.isShuffled = isShuffled;
+        }
+
+        @Override
+        public byte @Nullable [] next(SeededRandom random) {
+            if (next == calls.size()) {
+                return null;
+            }
+            last = calls.get(isShuffled ? random.below(calls.size()) : next++);
+            return last.bytes();
+        }
+
+        @Override
+        public long clientId(SeededRandom random) {
+            return last.clientId();
+        }
+
+        @Override
+        public long stepNanos(SeededRandom random) {
+            return last.stepNanos();
+        }
+
+        @Override
+        public boolean keepsTime() {
+            return true;
+        }
+    }
+}
