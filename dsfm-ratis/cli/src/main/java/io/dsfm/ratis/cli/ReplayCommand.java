@@ -141,7 +141,7 @@ final class ReplayCommand extends DsfmCommand {
                     : named.stream().map(Named::provider).toList();
             List<StateMachineProvider> others = variants(data, config).all();
             ReplayReport report = json
-                    ? new ReplayJson(out, err)
+                    ? new ReplayJson(out, err, chosen.get(0).textFormat())
                     : new ReplayText(out, err, data.identity(), chosen.get(0).textFormat(), System::nanoTime);
             ReplayEnd end =
                     run(listener -> new Replay(data, chosen, others, range, outputBytes, listener), report, target);

@@ -11,7 +11,9 @@ import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayEnd;
 import io.dsfm.ratis.replay.ReplayStart;
 import io.dsfm.ratis.replay.ReplayedInput;
+import io.dsfm.statemachine.TextFormat;
 import java.io.PrintWriter;
+import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Locale;
 
@@ -25,8 +27,10 @@ final class ReplayJson implements ReplayReport {
 
     private final PrintWriter out;
     private final PrintWriter err;
+    private final TextFormat format;
 
-    ReplayJson(PrintWriter out, PrintWriter err) {
+    ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) {
+        this.format = format;
         this.out = out;
         this.err = err;
     }
@@ -80,7 +84,7 @@ final class ReplayJson implements ReplayReport {
                 .put("digest", hex(point.digest()));
     }
 
-    private static ObjectNode difference(Difference difference) {
+    private ObjectNode difference(Difference difference) {
         ObjectNode node = object().put("sequence", difference.sequence());
         if (difference instanceof Difference.FromReleased released) {
             return node.put("what", "released")
@@ -97,6 +101,7 @@ final class ReplayJson implements ReplayReport {
         } else {
             node.put("clientId", input.clientId())
                     .put("requestNumber", input.number())
+                    .put("input", format.formatInput(ByteBuffer.wrap(input.bytes())))
                     .put("inputHex", HexFormat.of().formatHex(input.bytes()));
         }
         ArrayNode sides = node.putArray("variants");
@@ -105,7 +110,7 @@ final class ReplayJson implements ReplayReport {
         return node;
     }
 
-    private static ObjectNode side(Difference.Side side) {
+    private ObjectNode side(Difference.Side side) {
         ObjectNode node = object().put("variant", side.variant());
         if (side.thrown() != null) {
             return node.put("thrown", side.thrown());
@@ -113,11 +118,11 @@ final class ReplayJson implements ReplayReport {
         node.put("digest", hex(side.digest()));
         if (side.output() != null) {
             OutputReader output = new OutputReader(side.output());
-            node.put("replyHex", hex(output.reply()));
+            OutputJson json = new OutputJson(format);
+            json.putReply(node, bytes(output.reply()));
             ArrayNode events = node.putArray("events");
             for (int i = 0; i < output.eventCount(); i++) {
-                output.nextEvent(
-                        (type, payload) -> events.addObject().put("type", type).put("hex", hex(payload)));
+                output.nextEvent((type, payload) -> json.addEvent(events, type, bytes(payload)));
             }
             ArrayNode timers = node.putArray("timers");
             output.timers(new OutputReader.TimerReader() {
@@ -133,6 +138,12 @@ final class ReplayJson implements ReplayReport {
             });
         }
         return node;
+    }
+
+    private static byte[] bytes(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.duplicate().get(bytes);
+        return bytes;
     }
 
     private void write(String what, ObjectNode node) {

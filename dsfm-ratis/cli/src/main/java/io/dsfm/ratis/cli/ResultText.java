@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
-import java.util.HexFormat;
 
 /**
  * Formats a result as one line: tab-separated sequence, reply and events, or a JSON object.
@@ -36,14 +35,12 @@ final class ResultText {
 
     /** Formats the answer to a query, which may span several lines. */
     String answer(byte[] answer) {
-        String text = format.formatAnswer(ByteBuffer.wrap(answer));
-        return json
-                ? JsonNodeFactory.instance
-                        .objectNode()
-                        .put("answer", text)
-                        .put("answerHex", HexFormat.of().formatHex(answer))
-                        .toString()
-                : text;
+        if (!json) {
+            return format.formatAnswer(ByteBuffer.wrap(answer));
+        }
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        new OutputJson(format).putAnswer(node, answer);
+        return node.toString();
     }
 
     private String plain(Result result) {
@@ -61,16 +58,11 @@ final class ResultText {
                 .put("requestNumber", result.requestNumber())
                 .put("index", result.index())
                 .put("sequence", result.sequence())
-                .put("timestampNanos", result.timestampNanos())
-                .put("reply", format.formatReply(ByteBuffer.wrap(result.reply())))
-                .put("replyHex", HexFormat.of().formatHex(result.reply()));
+                .put("timestampNanos", result.timestampNanos());
+        OutputJson output = new OutputJson(format);
+        output.putReply(node, result.reply());
         ArrayNode events = node.putArray("events");
-        for (Result.Event event : result.events()) {
-            events.addObject()
-                    .put("type", event.type())
-                    .put("text", format.formatEvent(event.type(), ByteBuffer.wrap(event.payload())))
-                    .put("hex", HexFormat.of().formatHex(event.payload()));
-        }
+        result.events().forEach(event -> output.addEvent(events, event.type(), event.payload()));
         return node;
     }
 }

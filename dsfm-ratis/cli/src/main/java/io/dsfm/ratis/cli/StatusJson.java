@@ -56,6 +56,7 @@ final class StatusJson {
                 .put("divergences", status.getDivergences())
                 .put("lastDivergence", status.getLastDivergence())
                 .put("lastDivergenceInput", status.getLastDivergenceInput())
+                .put("lastDivergenceOutputs", status.getLastDivergenceOutputs())
                 .put("halted", status.getHalted())
                 .put("snapshotTrouble", status.getSnapshotTrouble())
                 .put("uptimeMillis", status.getUptimeMillis())

@@ -196,6 +196,9 @@ final class StatusTable {
                         + (status.getLastDivergenceInput().isEmpty()
                                 ? ""
                                 : ", input=" + status.getLastDivergenceInput()));
+                if (!status.getLastDivergenceOutputs().isEmpty()) {
+                    lines.add("  outputs as text: " + status.getLastDivergenceOutputs());
+                }
             }
             if (!status.getSnapshotTrouble().isEmpty()) {
                 lines.add(ansi.string("@|red " + answer.address() + " has a snapshot problem: |@")

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -12,7 +11,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.Locale;
-import java.util.Map;
 
 /**
  * Formats a result of the stream, either as a line with the reply followed by one line per event, or as one line of
@@ -25,7 +23,6 @@ final class TailText {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final long NANOS = 1_000_000_000L;
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String EVENT_INDENT = " ".repeat(31);
 
     private final TextFormat format;
@@ -69,6 +66,7 @@ final class TailText {
     }
 
     private ObjectNode json(StreamResult result) {
+        OutputJson output = new OutputJson(format);
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
                 .put("sequence", result.sequence())
@@ -77,24 +75,12 @@ final class TailText {
         if (result.isTimer()) {
             node.put("timerId", result.number());
         } else {
-            node.put("clientId", result.clientId())
-                    .put("requestNumber", result.number())
-                    .put("reply", format.formatReply(ByteBuffer.wrap(result.reply())))
-                    .put("replyHex", HexFormat.of().formatHex(result.reply()));
+            node.put("clientId", result.clientId()).put("requestNumber", result.number());
+            output.putReply(node, result.reply());
         }
         node.put("chainDigest", HexFormat.of().toHexDigits(result.chainDigest()));
         ArrayNode events = node.putArray("events");
-        for (StreamResult.Event event : result.events()) {
-            ObjectNode object = events.addObject()
-                    .put("type", event.type())
-                    .put("name", format.formatEventType(event.type()))
-                    .put("text", format.formatEvent(event.type(), ByteBuffer.wrap(event.payload())))
-                    .put("hex", HexFormat.of().formatHex(event.payload()));
-            Map<String, Object> fields = format.eventFields(event.type(), ByteBuffer.wrap(event.payload()));
-            if (!fields.isEmpty()) {
-                object.set("fields", JSON.valueToTree(fields));
-            }
-        }
+        result.events().forEach(event -> output.addEvent(events, event.type(), event.payload()));
         return node;
     }
 }

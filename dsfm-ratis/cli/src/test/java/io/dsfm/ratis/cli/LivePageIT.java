@@ -144,7 +144,8 @@ final class LivePageIT {
                     return millisUntil(browser, story("was quarantined") + " && " + story("“" + input + "”"));
                 });
 
-                assertThat(browser.value("document.querySelectorAll('#story img').length"))
+                millisUntil(browser, "document.getElementById('results').textContent.includes(\"" + SCRIPT + "\")");
+                assertThat(browser.value("document.querySelectorAll('#story img, #results img').length"))
                         .isEqualTo("0");
                 assertThat(browser.value("document.title")).isEqualTo(title);
                 atOnce("the end of the leader", attempt -> {

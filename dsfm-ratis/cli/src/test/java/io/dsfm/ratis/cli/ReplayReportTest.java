@@ -12,6 +12,7 @@ import io.dsfm.ratis.replay.ReplayEnd;
 import io.dsfm.ratis.replay.ReplayStart;
 import io.dsfm.ratis.replay.ReplayedInput;
 import io.dsfm.ratis.replay.stored.LogSurvey;
+import io.dsfm.statemachine.TextFormat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.ByteBuffer;
@@ -111,7 +112,7 @@ final class ReplayReportTest {
 
     @Test
     void programsReadAnObjectALine() throws Exception {
-        ReplayJson report = new ReplayJson(new PrintWriter(out), new PrintWriter(err));
+        ReplayJson report = new ReplayJson(new PrintWriter(out), new PrintWriter(err), TextFormat.HEXADECIMAL);
         report.onStart(start());
         report.onDigest(POINT);
         report.onEnd(new ReplayEnd(
@@ -134,7 +135,7 @@ final class ReplayReportTest {
 
     @Test
     void programsReadBothOutputsOfADifference() throws Exception {
-        ReplayJson report = new ReplayJson(new PrintWriter(out), new PrintWriter(err));
+        ReplayJson report = new ReplayJson(new PrintWriter(out), new PrintWriter(err), TextFormat.HEXADECIMAL);
         report.onEnd(new ReplayEnd(
                 start(),
                 41,
@@ -154,6 +155,7 @@ final class ReplayReportTest {
                 .get("difference");
         assertThat(difference.get("what").asText()).isEqualTo("state");
         assertThat(difference.get("inputHex").asText()).isEqualTo("0102");
+        assertThat(difference.get("input").asText()).isEqualTo("0102");
         JsonNode plain = difference.get("variants").get(0);
         assertThat(plain.get("replyHex").asText()).isEqualTo("796573");
         assertThat(plain.get("events").get(0).get("hex").asText()).isEqualTo("0001");

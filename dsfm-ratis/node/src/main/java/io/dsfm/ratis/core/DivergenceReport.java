@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Describes how two outcomes differ. */
@@ -16,7 +17,14 @@ final class DivergenceReport {
                 first.logIndex(),
                 describe(first, other),
                 first.clientId(),
-                first.number());
+                first.number(),
+                outputs(first.response(), other.response()));
+    }
+
+    private static Divergence.@Nullable Outputs outputs(@Nullable Response first, @Nullable Response other) {
+        return first == null || other == null || Arrays.equals(first.output(), other.output())
+                ? null
+                : new Divergence.Outputs(first.output(), other.output());
     }
 
     private static long sequence(@Nullable Response response) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the status of a group as JSON for the live page's script.
@@ -27,7 +28,7 @@ final class GroupJson {
     private GroupJson() {}
 
     /** Returns a server-sent event whose data is one line of JSON. */
-    static byte[] event(NodeConfig config, List<NodePoller> nodes, Status self) {
+    static byte[] event(NodeConfig config, List<NodePoller> nodes, Status self, @Nullable List<ResultLine> results) {
         ByteArrayOutputStream event = new ByteArrayOutputStream(4_096);
         event.writeBytes("data: ".getBytes(UTF_8));
         try (JsonGenerator json = JSON.createGenerator(event)) {
@@ -41,12 +42,27 @@ final class GroupJson {
                 writeNode(json, config, node.member(), isSelf ? new NodePoller.Answer(self, "") : node.answer());
             }
             json.writeEndArray();
+            if (results != null) {
+                writeResults(json, results);
+            }
             json.writeEndObject();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot encode the group's status", e);
         }
         event.writeBytes("\n\n".getBytes(UTF_8));
         return event.toByteArray();
+    }
+
+    private static void writeResults(JsonGenerator json, List<ResultLine> results) throws IOException {
+        json.writeArrayFieldStart("results");
+        for (ResultLine result : results) {
+            json.writeStartObject();
+            json.writeNumberField("sequence", result.sequence());
+            json.writeStringField("input", result.input());
+            json.writeStringField("output", result.output());
+            json.writeEndObject();
+        }
+        json.writeEndArray();
     }
 
     private static void writeNode(
@@ -82,6 +98,7 @@ final class GroupJson {
         json.writeNumberField("differences", status.getDivergences());
         json.writeStringField("difference", status.getLastDivergence());
         json.writeStringField("input", status.getLastDivergenceInput());
+        json.writeStringField("outputs", status.getLastDivergenceOutputs());
 
         json.writeArrayFieldStart("troubles");
         if (status.hasReady() && !status.getReady()) {

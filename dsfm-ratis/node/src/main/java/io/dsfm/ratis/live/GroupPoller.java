@@ -45,15 +45,21 @@ final class GroupPoller implements EventFeed {
     private final Supplier<NodeConfig> config;
     private final @Nullable ClientTls tls;
     private final Supplier<CompletableFuture<Status>> own;
+    private final @Nullable Supplier<List<ResultLine>> results;
     private final Set<EventSink> sinks = new CopyOnWriteArraySet<>();
     private final RateLimitedWarning warnings = new RateLimitedWarning();
     private @Nullable Polling polling;
 
     /** Creates an idle poller. {@code config} supplies this node's configuration, with the current members. */
-    GroupPoller(Supplier<NodeConfig> config, @Nullable ClientTls tls, Supplier<CompletableFuture<Status>> own) {
+    GroupPoller(
+            Supplier<NodeConfig> config,
+            @Nullable ClientTls tls,
+            Supplier<CompletableFuture<Status>> own,
+            @Nullable Supplier<List<ResultLine>> results) {
         this.config = config;
         this.tls = tls;
         this.own = own;
+        this.results = results;
     }
 
     @Override
@@ -147,7 +153,7 @@ final class GroupPoller implements EventFeed {
             List<NodePoller> pollers =
                     nodes.values().stream().map(Watched::node).toList();
             Status self = own.get().join();
-            byte[] event = GroupJson.event(now, pollers, self);
+            byte[] event = GroupJson.event(now, pollers, self, results == null ? null : results.get());
             sinks.forEach(sink -> sink.send(event));
         }
 

@@ -19,6 +19,7 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the live page: HTML, scripts, styles, uPlot from its webjar, and the event feed. The page loads nothing from
@@ -42,10 +43,15 @@ public final class LivePage {
      *
      * @param config supplies this node's configuration, with the current members
      * @param own supplies this node's status, without blocking
+     * @param results supplies the latest results, newest first; null if the page must not show them
      */
-    public LivePage(Supplier<NodeConfig> config, Supplier<CompletableFuture<Status>> own) throws ConfigException {
+    public LivePage(
+            Supplier<NodeConfig> config,
+            Supplier<CompletableFuture<Status>> own,
+            @Nullable Supplier<List<ResultLine>> results)
+            throws ConfigException {
         this.config = config;
-        this.poller = new GroupPoller(config, ClientTls.of(config.get(), "configuration"), own);
+        this.poller = new GroupPoller(config, ClientTls.of(config.get(), "configuration"), own, results);
     }
 
     /** Returns the routes of this page together with {@code others}. */

@@ -85,6 +85,19 @@ final class ExposureCheck {
                 : "";
     }
 
+    /**
+     * Whether the live page may show inputs and results. The HTTP port has no access control, and is often open to
+     * monitoring systems that cannot reach the client port. So it must be local, and the group must not restrict who
+     * reads results.
+     */
+    static boolean mayShowResults(NodeConfig config) {
+        HostPort http = config.listening().httpAddress();
+        NodeConfig.Tls tls = config.tls();
+        return http != null
+                && nonLoopback(http).isEmpty()
+                && (tls == null || tls.permissions().isEmpty());
+    }
+
     private static List<HostPort> nonLoopback(HostPort... addresses) {
         return Stream.of(addresses)
                 .filter(address -> !isLoopback(new InetSocketAddress(address.host(), address.port())))

@@ -9,6 +9,7 @@ import io.dsfm.ratis.http.HttpPort;
 import io.dsfm.ratis.live.LivePage;
 import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
+import io.dsfm.ratis.node.log.RatisLogReader;
 import io.dsfm.ratis.node.membership.MembershipListener;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.wire.Transport;
@@ -68,7 +69,11 @@ final class NodePorts {
         if (address == null) {
             return;
         }
-        LivePage page = new LivePage(() -> currentConfig(parts), status::glance);
+        LatestResults results = new LatestResults(parts.execution, new LoggedInputs(new RatisLogReader(parts.log)));
+        LivePage page = new LivePage(
+                () -> currentConfig(parts),
+                status::glance,
+                ExposureCheck.mayShowResults(parts.config) ? results::read : null);
         try {
             http = new HttpPort(
                     new InetSocketAddress(address.host(), address.port()),

@@ -57,7 +57,7 @@ final class StatusReader {
     private final MetricRegistry metrics;
     private final IntSupplier connections;
     private final Supplier<ClientDenials> denials;
-    private final DivergentInput divergentInput;
+    private final DivergenceText divergenceText;
     private final List<StatusDigest> digests;
     private final Shadows shadows;
     private final MemberChanges changes;
@@ -91,7 +91,7 @@ final class StatusReader {
         this.shadows = parts.shadows;
         this.connections = connections;
         this.denials = denials;
-        this.divergentInput = new DivergentInput(execution, new RatisLogReader(log));
+        this.divergenceText = new DivergenceText(execution, new LoggedInputs(new RatisLogReader(log)));
     }
 
     /** The full status, assembled in the common pool so that it does not delay instances or results. */
@@ -148,8 +148,8 @@ final class StatusReader {
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
                 .setConnections(connections.getAsInt())
                 .setHalted(execution.release().isHalted())
-                .setLastDivergenceInput(divergentInput.lastInput())
                 .addAllReleaseTimes(execution.release().times());
+        divergenceText.describe(status);
         denials.get().describe(status);
         String missing = versions.missing();
         if (!missing.isEmpty()) {

@@ -7,20 +7,23 @@ import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Renders inputs and outputs with the application's text format, as single lines of bounded length. */
-final class OutputText {
+public final class OutputText {
 
     private static final int LENGTH_MAX = 1_000;
     private static final int PARTS_MAX = 32;
-    private static final Pattern CONTROL = Pattern.compile("\\p{C}+");
+    /** Keeps the joiners that Persian text and emoji need, and characters that are newer than the JDK. */
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}&&[^\\u200c\\u200d]]+");
 
     private OutputText() {}
 
     /** Returns the provider's text format, or the default hexadecimal format if the provider throws. */
-    static TextFormat format(StateMachineProvider provider) {
+    public static TextFormat format(StateMachineProvider provider) {
         try {
             return provider.textFormat();
         } catch (RuntimeException | Error e) {
@@ -52,7 +55,25 @@ final class OutputText {
         return VersionOutput.newBuilder().setFailure(line(() -> failure)).build();
     }
 
-    static String input(ByteBuffer input, TextFormat format) {
+    /** Returns an encoded output as one line. */
+    public static String output(byte[] output, TextFormat format) {
+        return line(() -> output(OutputParts.read(output), format));
+    }
+
+    /** Returns the reply, the events and the timer changes as one line. */
+    public static String output(Given given, TextFormat format) {
+        VersionOutput output = of(given, format);
+        List<String> parts = new ArrayList<>();
+        if (!output.getReply().isEmpty()) {
+            parts.add(output.getReply());
+        }
+        output.getEventsList().forEach(event -> parts.add("event " + event));
+        output.getTimersList().forEach(timer -> parts.add("timer " + timer));
+        return parts.isEmpty() ? "nothing" : line(() -> String.join("; ", parts));
+    }
+
+    /** Returns an input as one line. */
+    public static String input(ByteBuffer input, TextFormat format) {
         return line(() -> format.formatInput(input.slice()));
     }
 
@@ -68,6 +89,10 @@ final class OutputText {
         } catch (RuntimeException | Error e) {
             return "(the text format throws " + e + ")";
         }
-        return line.length() <= LENGTH_MAX ? line : line.substring(0, LENGTH_MAX) + " …";
+        if (line.length() <= LENGTH_MAX) {
+            return line;
+        }
+        return line.substring(0, Character.isLowSurrogate(line.charAt(LENGTH_MAX)) ? LENGTH_MAX - 1 : LENGTH_MAX)
+                + " …";
     }
 }

@@ -20,6 +20,7 @@ let primed = false;
 let source = null;
 let watchdog = 0;
 let turn = 0;
+let shownResults = "";
 
 const plural = (count, noun) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
@@ -49,6 +50,23 @@ function summarize() {
   byId("title").textContent = `${view.group} · ${view.application}`;
 }
 
+/** Lists the results as text, never as HTML. Rows are replaced only when they change, so that text can be selected. */
+function results(lines) {
+  const now = JSON.stringify(lines ?? null);
+  if (now === shownResults) return;
+  shownResults = now;
+  byId("results-note").textContent = !lines
+    ? "Hidden, because this port is not on a loopback address or the group has permissions. Use dsfm tail."
+    : lines.length ? "Newest first. For all results, use dsfm tail." : "None yet.";
+  const table = byId("results");
+  table.hidden = !lines?.length;
+  table.tBodies[0].replaceChildren();
+  lines?.forEach(line => {
+    const row = table.tBodies[0].insertRow();
+    [line.sequence, line.input, line.output].forEach(text => { row.insertCell().textContent = text; });
+  });
+}
+
 /** Shows a view. Nodes that the feed has not polled yet keep their previous state. */
 function show(next) {
   const before = view;
@@ -62,6 +80,7 @@ function show(next) {
   document.body.dataset.pace = latest.perSecond > 1000 ? 3 : latest.perSecond > 50 ? 2 : latest.perSecond > 0 ? 1 : 0;
   summarize();
   figures(latest);
+  results(view.results);
   picture.draw(view, latest.perSecond * SKEW_SECONDS);
 }
 

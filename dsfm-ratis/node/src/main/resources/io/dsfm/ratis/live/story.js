@@ -28,7 +28,7 @@ export function changes(before, after) {
     if (isUnreachable(was) || isUnreachable(node)) return;
     if (node.uptime < was.uptime) add("", `${node.node} restarted`, `${node.node} restarted`);
     if (node.differences > was.differences) {
-      add("bad", `${node.node} detected a divergence${node.input ? ` at input “${node.input}”` : ""}: ${short(node.difference)}`);
+      add("bad", `${node.node} detected a divergence${node.input ? ` at input “${node.input}”` : ""}: ${node.outputs ? "outputs differ: " + node.outputs : short(node.difference)}`);
     }
     node.instances.forEach((instance, k) => {
       const old = was.instances[k];

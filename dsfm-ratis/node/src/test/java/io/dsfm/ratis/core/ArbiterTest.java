@@ -106,6 +106,8 @@ final class ArbiterTest implements ArbiterEffects {
         assertThat(divergence.sequence()).isEqualTo(1);
         assertThat(divergence.index()).isEqualTo(1);
         assertThat(divergence.description()).contains("outputs differ", "07", "08");
+        assertThat(divergence.outputs().first())
+                .isNotEqualTo(divergence.outputs().other());
         assertThat(effects).containsExactly("quarantined 1 DISAGREED");
         assertThat(arbiter.isTrusted(1)).isFalse();
         assertThat(arbiter.isTrusted(0)).isTrue();

@@ -33,7 +33,7 @@ final class LivePageTest {
                   - {node: n2, raft-address: 'n2:7001', client-address: 'n2:8001', http-address: 'db_2:9001'}
                   - {node: n3, raft-address: 'n3:7001', client-address: 'n3:8001', http-address: 'n3:80'}
                 """, Path.of("node.yaml"));
-        site = new LivePage(() -> config, () -> CompletableFuture.completedFuture(Status.getDefaultInstance()))
+        site = new LivePage(() -> config, () -> CompletableFuture.completedFuture(Status.getDefaultInstance()), null)
                 .site(Map.of());
     }
 
@@ -48,13 +48,17 @@ final class LivePageTest {
                 .setLastDivergenceInput("\"<b>\\\n\né\ud800")
                 .build();
 
-        assertThat(new String(GroupJson.event(config, nodes, self), UTF_8)).isEqualTo("""
+        assertThat(new String(
+                        GroupJson.event(config, nodes, self, List.of(new ResultLine(7, "Open {\"a\": 1}", "{}"))),
+                        UTF_8))
+                .isEqualTo("""
                         data: {"group":"test","application":"ledger","node":"n1","nodes":[\
                         {"node":"n1","page":"http://127.0.0.1:9001","address":"n1:8001","role":"leader","ready":false,\
                         "term":0,"appended":0,"executed":0,"committed":0,"released":0,"sequence":0,"sessions":0,\
                         "clients":0,"uptime":0,"halted":false,"differences":0,"difference":"",\
-                        "input":"\\"<b>\\\\\\n\\né\\uD800","troubles":[],"times":[],"instances":[]},\
-                        {"node":"n2","page":"http://db_2:9001","address":"n2:8001","reason":"","pending":true}]}
+                        "input":"\\"<b>\\\\\\n\\né\\uD800","outputs":"","troubles":[],"times":[],"instances":[]},\
+                        {"node":"n2","page":"http://db_2:9001","address":"n2:8001","reason":"","pending":true}],\
+                "results":[{"sequence":7,"input":"Open {\\"a\\": 1}","output":"{}"}]}
 
                         """);
     }

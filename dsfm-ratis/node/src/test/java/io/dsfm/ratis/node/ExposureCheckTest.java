@@ -72,6 +72,22 @@ final class ExposureCheckTest {
         assertThat(warning.contains("set 'listen: 0.0.0.0'")).isEqualTo(warns);
     }
 
+    @Test
+    void theLivePageShowsResultsOnlyLocallyAndWithoutPermissions() throws ConfigException {
+        String local = "listen: {http: '127.0.0.1:9001'}\n";
+        String tls = "tls: {certificate: a, key: b, trust: c, client-certificates: required}\n";
+
+        assertThat(mayShowResults(local)).isTrue();
+        assertThat(mayShowResults(local + tls)).isTrue();
+        assertThat(mayShowResults(local + tls + "permissions: [{name: a.example.org, may: [follow]}]"))
+                .isFalse();
+        assertThat(mayShowResults("listen: {http: '0.0.0.0:9001'}")).isFalse();
+    }
+
+    private static boolean mayShowResults(String more) throws ConfigException {
+        return ExposureCheck.mayShowResults(config("127.0.0.1", "127.0.0.1", more));
+    }
+
     private static NodeConfig config(String own, String other, String more) throws ConfigException {
         return NodeConfigReader.parse("""
             group: g

@@ -181,6 +181,23 @@ public final class StreamAgent implements Runnable {
         return found.completeOnTimeout(null, isStopped ? 0 : STOP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
+    /** Looks up at most {@code count} of the newest records, oldest first. Never completes once the stream has stopped. */
+    public CompletableFuture<List<byte[]>> latest(int count) {
+        CompletableFuture<List<byte[]>> found = new CompletableFuture<>();
+        command(() -> {
+            List<byte[]> records = new ArrayList<>();
+            long from = Math.max(store.oldest(), store.last() - count + 1);
+            // One read may stop early, at the end of a file.
+            for (int reads = 0; reads < count && from + records.size() <= store.last(); reads++) {
+                if (!store.read(from + records.size(), record -> records.add(record) && records.size() < count)) {
+                    break;
+                }
+            }
+            found.complete(records);
+        });
+        return found;
+    }
+
     public StateDigests stateDigests() {
         return stateDigests;
     }
