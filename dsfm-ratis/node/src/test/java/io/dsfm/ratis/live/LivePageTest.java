@@ -52,15 +52,15 @@ final class LivePageTest {
                         GroupJson.event(config, nodes, self, List.of(new ResultLine(7, "Open {\"a\": 1}", "{}"))),
                         UTF_8))
                 .isEqualTo("""
-                        data: {"group":"test","application":"ledger","node":"n1","nodes":[\
-                        {"node":"n1","page":"http://127.0.0.1:9001","address":"n1:8001","role":"leader","ready":false,\
-                        "term":0,"appended":0,"executed":0,"committed":0,"released":0,"sequence":0,"sessions":0,\
-                        "clients":0,"uptime":0,"halted":false,"differences":0,"difference":"",\
-                        "input":"\\"<b>\\\\\\n\\né\\uD800","outputs":"","troubles":[],"times":[],"instances":[]},\
-                        {"node":"n2","page":"http://db_2:9001","address":"n2:8001","reason":"","pending":true}],\
+                data: {"group":"test","application":"ledger","node":"n1","nodes":[\
+                {"node":"n1","page":"http://127.0.0.1:9001","address":"n1:8001","role":"leader","ready":false,\
+                "term":0,"appended":0,"executed":0,"committed":0,"released":0,"sequence":0,"sessions":0,\
+                "clients":0,"uptime":0,"halted":false,"differences":0,"difference":"",\
+                "input":"\\"<b>\\\\\\n\\né\\uD800","outputs":"","troubles":[],"times":[],"instances":[]},\
+                {"node":"n2","page":"http://db_2:9001","address":"n2:8001","reason":"","pending":true}],\
                 "results":[{"sequence":7,"input":"Open {\\"a\\": 1}","output":"{}"}]}
 
-                        """);
+                """);
     }
 
     @Test

@@ -202,7 +202,9 @@ final class MessageParser {
             case "google.protobuf.Timestamp" -> "a time such as \"2030-01-31T12:00:00Z\"";
             case "google.protobuf.Duration" -> "seconds such as \"1.5s\"";
             case "google.protobuf.FieldMask" -> "paths such as \"owner,address.city\"";
-            case "google.protobuf.ListValue" -> "an array";
+            case "google.protobuf.Struct" -> "an object, nested at most 20 levels deep";
+            case "google.protobuf.ListValue" -> "an array, nested at most 20 levels deep";
+            case "google.protobuf.Value" -> "any value, nested at most 20 levels deep";
             default -> "an object";
         };
     }
