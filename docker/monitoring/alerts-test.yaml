@@ -13,6 +13,7 @@ tests:
       - {series: 'dsfm_instance_trusted{group="g", node="n1", variant="tree"}', values: '1x80 0 1x49'}
       - {series: 'dsfm_differences_total{group="g", node="n1"}', values: '3x130'}
       - {series: 'dsfm_quarantines_total{group="g", node="n1"}', values: '1x130'}
+      - {series: 'dsfm_fallbacks_total{group="g", node="n1", variant="tree"}', values: '2x130'}
       - {series: 'dsfm_behind_results{group="g", node="n1"}', values: '0 5 0 70 0x127'}
       - {series: 'dsfm_disk_free_bytes{group="g", node="n1"}', values: '50x130'}
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x130'}
@@ -36,6 +37,7 @@ tests:
       - {series: 'dsfm_instance_trusted{group="g", node="n1", variant="tree"}', values: '1x5 0x60'}
       - {series: 'dsfm_differences_total{group="g", node="n1"}', values: '0x5 1x60'}
       - {series: 'dsfm_quarantines_total{group="g", node="n1"}', values: '0x5 1x60'}
+      - {series: 'dsfm_fallbacks_total{group="g", node="n1", variant="tree"}', values: '0x5 1x60'}
       - {series: 'dsfm_behind_results{group="g", node="n1"}', values: '0x5 10+10x60'}
       - {series: 'dsfm_disk_free_bytes{group="g", node="n1"}', values: '50x5 9x60'}
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x65'}
@@ -50,6 +52,7 @@ tests:
           - {labels: '{alertname="DsfmResultsHalted"}', value: 1}
           - {labels: '{alertname="DsfmInstancesDiffer"}', value: 1}
           - {labels: '{alertname="DsfmInstanceQuarantined"}', value: 1}
+          - {labels: '{alertname="DsfmInputsFail"}', value: 1}
           - {labels: '{alertname="DsfmInstanceOut"}', value: 1}
           - {labels: '{alertname="DsfmNodeNotReady"}', value: 1}
           - {labels: '{alertname="DsfmNodeLagging"}', value: 1}

@@ -40,6 +40,13 @@ groups:
           summary: An instance was quarantined on node {{ $labels.node }} of group {{ $labels.group }}
           description: The instance diverged, threw an exception or was too slow, and is being rebuilt from a snapshot. See the node's log for the cause.
 
+      - alert: DsfmInputsFail
+        expr: increase(dsfm_fallbacks_total[10m]) > 0 or (dsfm_fallbacks_total > 0 unless dsfm_fallbacks_total offset 10m)
+        labels: {severity: warning}
+        annotations:
+          summary: Instance {{ $labels.variant }} on node {{ $labels.node }} of group {{ $labels.group }} failed on an input
+          description: A bug in the application made it roll an input back. The node's log has the stack trace. Deploy the fix as a new version.
+
       - alert: DsfmInstanceOut
         expr: dsfm_instance_trusted == 0
         for: 1m

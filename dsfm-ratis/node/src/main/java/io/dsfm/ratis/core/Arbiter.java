@@ -1,6 +1,7 @@
 package io.dsfm.ratis.core;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses which instance's outcome becomes the result at each position, compares the other instances against it, and
@@ -9,6 +10,10 @@ import java.util.Arrays;
  * <p>An instance that disagrees with the majority of trusted instances is quarantined. While a dispute waits for an
  * instance that could break the tie, no result is chosen. If no majority is possible, the {@link DisputePolicy}
  * applies.
+ *
+ * <p>A {@linkplain Outcome#isFallback fallback} loses to any ordinary outcome, and its instance is quarantined as if it
+ * had thrown. Under every policy, a fallback therefore waits for all trusted instances, and for the other nodes'
+ * {@linkplain ArbiterEffects#rule ruling}.
  *
  * <p>After a log truncation each instance rolls back at its own pace, so for a while some still offer outcomes of
  * removed entries. Truncations are therefore numbered. Until an instance reports its rollback for a truncation, its
@@ -29,7 +34,6 @@ public class Arbiter {
     /** Window of the moving average of output sizes. */
     private static final int AVERAGED = 16;
 
-    private final ReleasePolicy policy;
     private final DisputePolicy disputePolicy;
     private final ArbiterEffects effects;
     private final OutcomeRing ring;
@@ -47,11 +51,9 @@ public class Arbiter {
     private final long[] lastNanos;
 
     private final Truncations truncations;
-    private final LeadTimes[] leadTimes;
-    /** For {@link ReleasePolicy.Sticky}: how often each instance was first in the current window. */
-    private final int[] windowWins;
+    private final ResultHistory history = new ResultHistory();
+    private final OutcomeChooser chooser;
 
-    private int followed;
     private long decided;
     /** Outcomes up to this position, inclusive, have been discarded. */
     private long discarded;
@@ -60,6 +62,8 @@ public class Arbiter {
 
     private long highest;
     private int disputes;
+    /** The last fallback that lost to another node. */
+    private @Nullable Outcome rejected;
 
     /**
      * Creates an arbiter that trusts all instances.
@@ -68,7 +72,6 @@ public class Arbiter {
      */
     public Arbiter(
             int instances, int leadMax, ReleasePolicy policy, DisputePolicy disputePolicy, ArbiterEffects effects) {
-        this.policy = policy;
         this.disputePolicy = disputePolicy;
         this.effects = effects;
         ring = new OutcomeRing(instances, leadMax);
@@ -79,9 +82,7 @@ public class Arbiter {
         isCatchingUp = new boolean[instances];
         lastNanos = new long[instances];
         truncations = new Truncations(instances);
-        leadTimes = new LeadTimes[instances];
-        Arrays.setAll(leadTimes, i -> new LeadTimes());
-        windowWins = new int[instances];
+        chooser = new OutcomeChooser(policy, isTrusted);
     }
 
     /**
@@ -99,6 +100,7 @@ public class Arbiter {
         discarded = position;
         highest = position;
         disputes = 0;
+        history.restart(position);
         ring.clear();
     }
 
@@ -117,6 +119,10 @@ public class Arbiter {
             throw new IllegalStateException("an instance's outcomes have a gap: instance=" + instance + ", position="
                     + position + ", expected=" + (offered[instance] + 1));
         }
+        if (!weighFallbacks(instance, outcome)) {
+            decide();
+            return;
+        }
         offered[instance]++;
         if (isCatchingUp[instance]) {
             lastNanos[instance] = nowNanos;
@@ -134,10 +140,79 @@ public class Arbiter {
         outcomes.add(instance, outcome);
         Response response = outcome.response();
         outputBytes += ((response == null ? 0 : response.output().length) - outputBytes) / AVERAGED;
-        count(outcomes, instance, outcome, nowNanos);
+        chooser.count(outcomes, instance, outcome, nowNanos);
+        if (outcome.isFallback() && position > decided) {
+            effects.onFallback(outcome);
+        }
         compare(outcomes, instance, outcome);
         decide();
         discardCompared();
+    }
+
+    /**
+     * Quarantines the losing side if a fallback meets an ordinary outcome, so that the two are never compared. A result
+     * that is already decided always wins.
+     *
+     * @return whether the instance is still trusted
+     */
+    private boolean weighFallbacks(int instance, Outcome outcome) {
+        OutcomeSet outcomes = ring.at(outcome.position());
+        if (outcome.isFallback()) {
+            Outcome first = outcomes.firstOutcome(isTrusted);
+            if (hasSucceeded(outcome) || first != null && !first.isFallback()) {
+                quarantine(instance, QuarantineReason.FAILED);
+            }
+        } else if (outcome.position() > decided) {
+            quarantineFallbacks(outcomes);
+        } else if (history.isFallback(outcome.position())) {
+            quarantine(instance, QuarantineReason.DISAGREED);
+        }
+        return isTrusted[instance];
+    }
+
+    private void quarantineFallbacks(OutcomeSet outcomes) {
+        while (outcomes.fallback(isTrusted) != null) {
+            quarantine(outcomes.first(isTrusted), QuarantineReason.FAILED);
+        }
+    }
+
+    /** Whether the input of a fallback is known to have an ordinary result. */
+    public boolean hasSucceeded(Outcome fallback) {
+        return verdict(fallback.term(), fallback.position()) == FallbackVerdict.SUCCEEDED;
+    }
+
+    /**
+     * Reports what happened to an input on this node. An ordinary outcome counts only once it is decided, because it may
+     * stem from the state after an earlier fallback that will lose.
+     */
+    public FallbackVerdict verdict(long term, long position) {
+        if (position <= decided) {
+            return history.verdict(term, position);
+        }
+        if (rejected != null && rejected.term() == term && rejected.position() == position) {
+            return FallbackVerdict.SUCCEEDED;
+        }
+        if (trustedCount() == 0) {
+            return FallbackVerdict.UNKNOWN;
+        }
+        Outcome fallback = ring.at(position).fallback(isTrusted);
+        return fallback != null && fallback.term() == term && isOfferedByAll(position)
+                ? FallbackVerdict.FAILED
+                : FallbackVerdict.NOT_YET;
+    }
+
+    /** Stops vouching for the results so far, because they contradict the leader's. */
+    public void forgetResults() {
+        history.restart(decided);
+    }
+
+    private boolean isOfferedByAll(long position) {
+        for (int i = 0; i < offered.length; i++) {
+            if (isTrusted[i] && offered[i] < position) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether the outcome belongs to a truncated entry that the instance has not rolled back yet. */
@@ -167,24 +242,6 @@ public class Arbiter {
             }
         }
         return false;
-    }
-
-    private void count(OutcomeSet outcomes, int instance, Outcome outcome, long nowNanos) {
-        if (outcomes.count == 1) {
-            windowWins[instance]++;
-        }
-        if (!outcome.isNewResult()) {
-            return;
-        }
-        if (outcomes.count == 1) {
-            leadTimes[instance].onWin();
-            return;
-        }
-        leadTimes[instance].onDuplicate();
-        int first = outcomes.firstExcept(instance);
-        if (outcomes.count == 2 && first >= 0) {
-            leadTimes[first].onLead(nowNanos - outcomes.firstNanos);
-        }
     }
 
     private void compare(OutcomeSet outcomes, int instance, Outcome outcome) {
@@ -248,20 +305,41 @@ public class Arbiter {
     }
 
     private void decide() {
-        while (disputes == 0 && decided < highest) {
+        while (decided < highest) {
             OutcomeSet outcomes = ring.at(decided + 1);
-            if (outcomes.position != decided + 1) {
+            if (outcomes.position != decided + 1 || !isPastFallback(outcomes) || disputes > 0) {
                 return;
             }
-            int chosen = choose(outcomes);
+            int chosen = chooser.choose(outcomes);
             Outcome outcome = chosen < 0 ? null : outcomes.byInstance[chosen];
             if (outcome == null) {
                 return;
             }
             decided++;
-            endWindow();
+            history.add(outcome);
+            chooser.onDecided(decided);
             effects.first(outcome);
         }
+    }
+
+    /** Whether the first undecided position has an ordinary outcome, or a fallback that may become the result. */
+    private boolean isPastFallback(OutcomeSet outcomes) {
+        Outcome fallback = outcomes.fallback(isTrusted);
+        if (fallback == null) {
+            return true;
+        }
+        boolean isUnanimous = isOfferedByAll(outcomes.position);
+        FallbackRuling ruling = effects.rule(fallback, isUnanimous);
+        if (ruling == FallbackRuling.REJECT) {
+            rejected = fallback;
+            quarantineFallbacks(outcomes);
+        }
+        return ruling == FallbackRuling.ACCEPT && isUnanimous;
+    }
+
+    /** Whether the next result is held up by a fallback. */
+    public boolean isAtFallback() {
+        return ring.at(decided + 1).fallback(isTrusted) != null;
     }
 
     /**
@@ -278,35 +356,6 @@ public class Arbiter {
         }
     }
 
-    private int choose(OutcomeSet outcomes) {
-        if (policy instanceof ReleasePolicy.Sticky) {
-            return isTrusted[followed] ? followed : outcomes.first(isTrusted);
-        }
-        int first = outcomes.first(isTrusted);
-        if (!(policy instanceof ReleasePolicy.Agree agree) || first < 0) {
-            return first;
-        }
-        for (int i = 0; i < offered.length; i++) {
-            if (isTrusted[i]
-                    && outcomes.byInstance[i] != null
-                    && outcomes.agreeing(i, isTrusted) >= agree.instances()) {
-                return i;
-            }
-        }
-        return -1;
-    }
-
-    private void endWindow() {
-        if (policy instanceof ReleasePolicy.Sticky sticky && decided % sticky.window() == 0) {
-            for (int i = 0; i < windowWins.length; i++) {
-                if (isTrusted[i] && (windowWins[i] > windowWins[followed] || !isTrusted[followed])) {
-                    followed = i;
-                }
-            }
-            Arrays.fill(windowWins, 0);
-        }
-    }
-
     /**
      * Quarantines instances that lag behind another instance by more than {@code stallNanos}.
      *
@@ -314,10 +363,13 @@ public class Arbiter {
      */
     public void tick(long nowNanos, long stallNanos) {
         for (int i = 0; i < offered.length; i++) {
-            OutcomeSet next = ring.at(offered[i] + 1);
+            // A rebuilt instance that is still replaying holds up nothing but a fallback.
+            boolean isReplaying = offered[i] < admittedAt[i];
+            long due = (isReplaying ? Math.max(offered[i], decided) : offered[i]) + 1;
+            OutcomeSet next = ring.at(due);
             long sinceNanos = isCatchingUp[i] ? Math.max(next.firstNanos, lastNanos[i]) : next.firstNanos;
-            boolean isLate = next.position == offered[i] + 1 && nowNanos - sinceNanos > stallNanos;
-            if (isTrusted[i] && isLate && next.position > admittedAt[i] && trustedCount() > 1) {
+            boolean isLate = next.position == due && nowNanos - sinceNanos > stallNanos;
+            if (isTrusted[i] && isLate && (!isReplaying || next.fallback(isTrusted) != null) && trustedCount() > 1) {
                 quarantine(i, QuarantineReason.STALLED);
             }
         }
@@ -424,6 +476,7 @@ public class Arbiter {
         truncations.add(truncation, toIndex, isTrusted);
         boolean isDecidedTruncated = toPosition < decided;
         decided = Math.min(decided, toPosition);
+        history.truncate(decided);
         long kept = decided;
         while (!isDecidedTruncated && kept < highest && isKept(ring.at(kept + 1), kept + 1, toIndex)) {
             kept++;
@@ -495,8 +548,13 @@ public class Arbiter {
         return decided;
     }
 
+    /** Returns the last position that is decided, or that a trusted instance has offered. */
+    public long highestPosition() {
+        return highest;
+    }
+
     /** Returns the score of each instance, in configuration order. */
     public InstanceScore[] scores() {
-        return Arrays.stream(leadTimes).map(LeadTimes::snapshot).toArray(InstanceScore[]::new);
+        return chooser.scores();
     }
 }

@@ -14,4 +14,16 @@ public interface ArbiterEffects {
 
     /** Reports that results are halted: instances disagree at {@code position} and no outcome has a majority. */
     void halted(long position);
+
+    /** Reports a fallback at an undecided position, on which {@link #rule} may be called later. */
+    default void onFallback(Outcome fallback) {}
+
+    /**
+     * Rules on a fallback at the first undecided position. The default suits a node without peers.
+     *
+     * @param isUnanimous whether all trusted instances have failed on the input; if not, the arbiter waits for them
+     */
+    default FallbackRuling rule(Outcome fallback, boolean isUnanimous) {
+        return FallbackRuling.ACCEPT;
+    }
 }

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param stateDigest the digest of the state after the input, or 0 if none was taken
  * @param level the release level that the client requested
  * @param owner the sender; {@link Owner#NONE} if unknown or for a timer
+ * @param isFallback whether the state machine {@linkplain io.dsfm.statemachine.Outputs#markFailed failed} on the input;
+ *     false for a retry
  */
 public record Outcome(
         OutcomeKind kind,
@@ -34,7 +36,8 @@ public record Outcome(
         long chainDigest,
         long stateDigest,
         ReleaseLevel level,
-        Owner owner) {
+        Owner owner,
+        boolean isFallback) {
 
     /** Whether the state machine executed an input, which adds a result to the sequence. */
     public boolean isNewResult() {
@@ -45,6 +48,7 @@ public record Outcome(
     boolean agreesWith(Outcome other) {
         return position == other.position
                 && kind == other.kind
+                && isFallback == other.isFallback
                 && term == other.term
                 && logIndex == other.logIndex
                 && responsesAgree(response, other.response)

@@ -20,6 +20,8 @@ final class OutcomeSet {
     boolean isDisputed;
     /** Whether {@link ArbiterEffects#halted} was called for this position. */
     boolean isHalted;
+    /** Whether any instance has added a fallback. */
+    private boolean hasFallback;
 
     OutcomeSet(int instances) {
         byInstance = new Outcome[instances];
@@ -37,6 +39,7 @@ final class OutcomeSet {
         count = 0;
         isDisputed = false;
         isHalted = false;
+        hasFallback = false;
         Arrays.fill(byInstance, null);
         Arrays.fill(arrival, 0);
     }
@@ -44,6 +47,7 @@ final class OutcomeSet {
     void add(int instance, Outcome outcome) {
         byInstance[instance] = outcome;
         arrival[instance] = ++count;
+        hasFallback |= outcome.isFallback();
     }
 
     /** Removes an outcome from before the instance was rebuilt. */
@@ -72,6 +76,20 @@ final class OutcomeSet {
             }
         }
         return first;
+    }
+
+    /** Returns the first trusted outcome if it is a fallback. The other trusted outcomes then are too. */
+    @Nullable
+    Outcome fallback(boolean[] isTrusted) {
+        Outcome first = hasFallback ? firstOutcome(isTrusted) : null;
+        return first != null && first.isFallback() ? first : null;
+    }
+
+    /** Returns the outcome of the trusted instance that arrived first, or null. */
+    @Nullable
+    Outcome firstOutcome(boolean[] isTrusted) {
+        int first = first(isTrusted);
+        return first < 0 ? null : byInstance[first];
     }
 
     /** Returns the index of the entry that contains the input. */

@@ -56,6 +56,8 @@ public final class Output implements Outputs {
     /** The first contract violation during this input. */
     private @Nullable RuntimeException misuse;
 
+    private @Nullable Throwable failure;
+
     /** Creates a collector that accepts up to {@code bytesMax} bytes of output per input. */
     public Output(int bytesMax, Timers timers) {
         this.bytesMax = bytesMax;
@@ -67,6 +69,7 @@ public final class Output implements Outputs {
         this.isReplyDue = isReplyDue;
         isOpen = true;
         misuse = null;
+        failure = null;
         replyLength = NO_REPLY;
         eventCount = 0;
         timerCount = 0;
@@ -125,6 +128,19 @@ public final class Output implements Outputs {
         timerOperations = withRoom(timerOperations, 9);
         timerOperations.put(CANCEL).putLong(timerId);
         timerCount++;
+    }
+
+    @Override
+    public void markFailed(Throwable cause) {
+        requireOpen();
+        if (failure == null) {
+            failure = cause == null ? new IllegalStateException("markFailed was called without a cause") : cause;
+        }
+    }
+
+    /** Returns why the current or last output is a fallback, or null if it is not. */
+    public @Nullable Throwable failure() {
+        return failure;
     }
 
     /** Ends the input and returns the encoded output. */

@@ -67,6 +67,11 @@ public final class OutputReader {
         }
     }
 
+    /** Returns the bytes that follow the output. Call it after {@link #timers}. */
+    public ByteBuffer trailer() {
+        return rest;
+    }
+
     /** Receives timer operations. */
     public interface TimerReader {
         void onSchedule(long timerId, long deadlineNanos);

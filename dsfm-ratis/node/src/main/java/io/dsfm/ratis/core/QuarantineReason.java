@@ -15,7 +15,9 @@ public enum QuarantineReason {
     /** It runs out of process and lagged so far that it would have blocked the other instances. */
     LEFT_BEHIND,
     /** The group runs an application version that is not installed on this node. */
-    WITHOUT_VERSION;
+    WITHOUT_VERSION,
+    /** It produced a fallback for an input that another instance, on any node, executed without failing. */
+    FAILED;
 
     /** Whether the instance detected the problem itself and has already stopped. */
     public boolean isReported() {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -405,9 +406,9 @@ public final class Replica implements AutoCloseable {
             @Nullable Response response,
             ReleaseLevel level,
             Owner owner) {
-        boolean isStateDue = (kind == OutcomeKind.EXECUTED || kind == OutcomeKind.TIMER_FIRED)
-                && cursor.sequence() % settings.digestInterval() == 0
-                && digests.isDue(cursor.sequence());
+        boolean isNew = kind == OutcomeKind.EXECUTED || kind == OutcomeKind.TIMER_FIRED;
+        boolean isStateDue =
+                isNew && cursor.sequence() % settings.digestInterval() == 0 && digests.isDue(cursor.sequence());
         return new Outcome(
                 kind,
                 cursor.nextOutcome(),
@@ -422,7 +423,13 @@ public final class Replica implements AutoCloseable {
                 cursor.chain.last(),
                 isStateDue ? digest() : 0,
                 level,
-                owner);
+                owner,
+                isNew && output.failure() != null);
+    }
+
+    /** Returns the cause of the {@linkplain Outcome#isFallback fallback} that {@link #execute} is delivering. */
+    public Throwable fallbackCause() {
+        return Objects.requireNonNull(output.failure());
     }
 
     /**

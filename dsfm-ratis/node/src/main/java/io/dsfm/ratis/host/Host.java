@@ -8,6 +8,8 @@ import io.dsfm.statemachine.StateMachine;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,8 @@ final class Host {
     static final int ANSWER_BYTES_MAX = WireProtocol.NODE_FRAME_BYTES;
 
     private static final int REASON_MAX = 4_096;
+    /** In characters. Together with the largest output, it fits into a message. */
+    private static final int STACK_TRACE_MAX = 16_384;
     /** Means that the snapshot was written by this version. */
     private static final int OWN_VERSION = 0;
 
@@ -161,10 +165,18 @@ final class Host {
         }
         byte[] encoded = output.end();
         long digest = isDigestDue ? machine.digest() : 0;
-        link.send(answer.begin(MessageType.OUTPUT)
-                .putFlag(isDigestDue)
+        Throwable cause = output.failure();
+        answer.begin(MessageType.OUTPUT)
+                .putByte((isDigestDue ? MessageType.DIGEST_FLAG : 0) | (cause == null ? 0 : MessageType.FALLBACK_FLAG))
                 .putLong(digest)
-                .put(encoded, 0, encoded.length));
+                .put(encoded, 0, encoded.length);
+        link.send(cause == null ? answer : answer.putText(stackTrace(cause)));
+    }
+
+    private static String stackTrace(Throwable cause) {
+        StringWriter text = new StringWriter();
+        cause.printStackTrace(new PrintWriter(text));
+        return text.getBuffer().substring(0, Math.min(text.getBuffer().length(), STACK_TRACE_MAX));
     }
 
     private void query(Message message) throws IOException {

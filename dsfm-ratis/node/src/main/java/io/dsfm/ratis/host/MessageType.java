@@ -55,6 +55,9 @@ public enum MessageType {
     /** In the same flags: the input is being replayed. Set only for a host that accepted it in the handshake. */
     public static final int REPLAY_FLAG = 2;
 
+    /** In the flags of {@link #OUTPUT}: the output is a fallback, and is followed by its cause in UTF-8. */
+    public static final int FALLBACK_FLAG = 4;
+
     private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[values().length + 1];
 
     static {

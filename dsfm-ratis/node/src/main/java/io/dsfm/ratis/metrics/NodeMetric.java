@@ -72,6 +72,12 @@ public enum NodeMetric {
             Kind.GAUGE,
             "Inputs by which the instance lags the node's fastest instance.",
             "variant"),
+    FALLBACKS(
+            "instance.fallbacks.",
+            "dsfm_fallbacks_total",
+            Kind.COUNTER,
+            "Inputs and timers that the instance failed on and rolled back, such as by an exception in a handler.",
+            "variant"),
     DIGEST_TIME(
             "instance.digestNanos.",
             "dsfm_instance_digest_seconds",

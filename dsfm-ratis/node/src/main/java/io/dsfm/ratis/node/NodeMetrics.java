@@ -75,6 +75,7 @@ final class NodeMetrics {
             String name = name(execution.instances(), instance);
             register("instance.trusted." + name, () -> instance.isTrusted() ? 1 : 0);
             register("instance.sequence." + name, () -> instance.progress().sequence());
+            register("instance.fallbacks." + name, instance::fallbacks);
             register("instance.behind." + name, () -> execution.behind(instance));
         }
     }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.replay.Difference.Side;
 import io.dsfm.ratis.replay.VariantRun.Step;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,9 @@ final class Comparison {
             Step other = second.steps().get(i);
             if (sequence(one) > to) {
                 return null;
+            }
+            if (one.outcome().isFallback() != other.outcome().isFallback()) {
+                return difference(batch, first, second, i, Aspect.FAILURE);
             }
             if (!Arrays.equals(output(one), output(other))
                     || one.outcome().kind() != other.outcome().kind()) {
@@ -61,7 +65,7 @@ final class Comparison {
     private static Side side(VariantRun run, int at) {
         if (at < run.steps().size()) {
             Step step = run.steps().get(at);
-            return new Side(run.variant(), output(step), step.digest(), null);
+            return new Side(run.variant(), output(step), step.digest(), Objects.toString(step.cause(), null));
         }
         String thrown =
                 run.failure() == null ? null : String.valueOf(run.failure().getCause());

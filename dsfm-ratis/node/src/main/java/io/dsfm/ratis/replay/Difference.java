@@ -34,7 +34,7 @@ public sealed interface Difference {
         OUTPUT,
         /** The state after the input, although the outputs are equal. */
         STATE,
-        /** One or both variants threw an exception. */
+        /** One or both variants threw an exception, or only one produced a fallback. */
         FAILURE
     }
 

@@ -3,6 +3,7 @@ package io.dsfm.ratis.replay;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.FallbackTally;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.replay.ReplayException.Kind;
@@ -38,6 +39,7 @@ public final class Replay {
     private final ReplayRange range;
     private final ReplayListener listener;
     private final LongPredicate isDigestWanted;
+    private final FallbackTally fallbacks = new FallbackTally();
     private long checkpoints;
     /** The last sequence at which the outputs matched a checkpoint. */
     private long agreedSequence;
@@ -95,6 +97,7 @@ public final class Replay {
         if (!data.log().isEmpty() && start.sequence() < range.to()) {
             data.log().read(start.index() + 1, start.survey().lastIndex(), this::onBatch);
         }
+        fallbacks.note(first().variant()).ifPresent(listener::onNote);
         if (failure != null) {
             throw failure;
         }
@@ -139,6 +142,9 @@ public final class Replay {
         if (difference == null) {
             checkReleased(batch);
         }
+        if (first().mismatch() == null && first().failure() == null) {
+            fallbacks.onChecked(batch);
+        }
         boolean isDone = last.sequence() >= range.to();
         ExecutionException thrown = first().failure();
         if (thrown != null && difference == null && !isDone) {
@@ -161,6 +167,9 @@ public final class Replay {
                 return;
             }
             last = new DigestPoint(answer.sequence(), answer.index(), answer.timestampNanos(), step.digest());
+            if (step.cause() != null) {
+                fallbacks.add(step.outcome(), step.cause());
+            }
             if (answer.index() <= newestSnapshotIndex()) {
                 snapshotSequence = answer.sequence();
             }

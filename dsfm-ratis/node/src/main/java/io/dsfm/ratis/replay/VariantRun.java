@@ -49,8 +49,9 @@ final class VariantRun implements AutoCloseable {
      * The outcome of one input.
      *
      * @param digest the state digest after it; 0 if not requested
+     * @param cause why the outcome is a fallback, or null
      */
-    record Step(Outcome outcome, long digest) {}
+    record Step(Outcome outcome, long digest, @Nullable Throwable cause) {}
 
     private Replica create(int version) {
         Replica created = versions.replica(version, outputBytesMax);
@@ -111,7 +112,8 @@ final class VariantRun implements AutoCloseable {
         try {
             mismatch = replica.execute(batch, outcome -> {
                 boolean isWanted = outcome.isNewResult() && isDigestWanted.test(replica.sequence());
-                steps.add(new Step(outcome, isWanted ? replica.resultDigest() : 0));
+                Throwable cause = outcome.isFallback() ? replica.fallbackCause() : null;
+                steps.add(new Step(outcome, isWanted ? replica.resultDigest() : 0, cause));
             });
         } catch (ExecutionException e) {
             failure = e;

@@ -32,7 +32,7 @@ final class PairedMachine implements StateMachine {
      *
      * @param input the payload; null for a timer
      * @param output the encoded output; null if the machine threw
-     * @param thrown the exception, or null
+     * @param thrown the exception, or the cause of a fallback output; otherwise null
      */
     record Execution(
             @Nullable ByteBuffer input,
@@ -109,7 +109,7 @@ final class PairedMachine implements StateMachine {
         buffer.begin(isReplyDue);
         try {
             call.on(machine, buffer);
-            return new Execution(input, buffer.end(), null);
+            return new Execution(input, buffer.end(), buffer.failure());
         } catch (Throwable e) {
             return new Execution(input, null, e);
         }

@@ -226,11 +226,25 @@ public final class VersionPair implements AutoCloseable {
         byte[] output = execution.output();
         if (output == null) {
             onThrown(compared, earlier, Objects.requireNonNull(execution.thrown()));
-        } else if (Arrays.equals(output, answer.output())) {
-            findings.onSame(compared, earlier);
+        } else if (execution.thrown() != null && !outcome.isFallback()) {
+            findings.onFailure(compared, earlier, "it fails", execution.thrown().toString());
+            resetLater();
         } else {
-            onDifference(compared, earlier, OutputParts.read(output));
+            boolean isFix = outcome.isFallback() && execution.thrown() == null;
+            if (!Arrays.equals(output, answer.output())) {
+                onDifference(compared, earlier, OutputParts.read(output), isFix);
+                return;
+            }
+            findings.onSame(compared, earlier);
+            if (isFix) { // a timer can change the state without any output
+                resetLater();
+            }
         }
+    }
+
+    private void resetLater() {
+        isStale = true;
+        restoreIfStale();
     }
 
     private void onThrown(Compared compared, Given earlier, Throwable thrown) {
@@ -242,8 +256,7 @@ public final class VersionPair implements AutoCloseable {
             findings.onFailure(compared, earlier, "it throws", thrown.toString());
         }
         dropLater(); // so that a new machine is created
-        isStale = true;
-        restoreIfStale();
+        resetLater();
     }
 
     private byte[] earlierSchema() {
@@ -253,14 +266,15 @@ public final class VersionPair implements AutoCloseable {
         return earlierSchema;
     }
 
-    private void onDifference(Compared compared, Given earlier, Given given) {
+    /** Records a difference. It is a fix, and always intended, if only the earlier version failed on the input. */
+    private void onDifference(Compared compared, Given earlier, Given given, boolean isFix) {
         byte[] input = compared.input() == null ? new byte[0] : OutputParts.bytes(compared.input());
         VersionDifference difference = new VersionDifference(
                 versions.earlierVersion(), compared.input() == null, compared.number(), input, earlier, given);
         Intent intent;
         String failure = "";
         try {
-            intent = versions.later().intentOf(difference, earlierSchema());
+            intent = isFix ? Intent.INTENDED : versions.later().intentOf(difference, earlierSchema());
         } catch (RuntimeException | Error e) {
             intent = Intent.UNINTENDED;
             failure = "intentOf throws " + e;
@@ -270,8 +284,7 @@ public final class VersionPair implements AutoCloseable {
             newKinds.accept(kind, recent.recording());
         }
         if (intent != Intent.INTENDED_AND_CONTAINED) {
-            isStale = true;
-            restoreIfStale();
+            resetLater();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.core;
 
 import io.dsfm.statemachine.Digest64;
+import java.nio.charset.StandardCharsets;
 
 /** Outcomes made by hand. */
 final class Outcomes {
@@ -26,7 +27,30 @@ final class Outcomes {
                 0,
                 stateDigest,
                 ReleaseLevel.LOCAL,
-                Owner.NONE);
+                Owner.NONE,
+                false);
+    }
+
+    /** A client input's outcome in the entry of this term whose index is the position. */
+    static Outcome inTerm(long term, long position, String output, boolean isFallback) {
+        byte[] bytes = output.getBytes(StandardCharsets.UTF_8);
+        Response answer = new Response(position, position, position, 0, 0, Digest64.of(bytes), bytes);
+        return new Outcome(
+                OutcomeKind.EXECUTED,
+                position,
+                term,
+                position,
+                1,
+                1,
+                position,
+                0,
+                0,
+                answer,
+                0,
+                0,
+                ReleaseLevel.LOCAL,
+                Owner.NONE,
+                isFallback);
     }
 
     /** A resent request's outcome: what was executed at an earlier sequence. */
@@ -46,7 +70,8 @@ final class Outcomes {
                 0,
                 0,
                 ReleaseLevel.LOCAL,
-                Owner.NONE);
+                Owner.NONE,
+                false);
     }
 
     /** A result with its sequence, in the entry at {@code index}. */
@@ -66,7 +91,8 @@ final class Outcomes {
                 0,
                 0,
                 ReleaseLevel.LOCAL,
-                Owner.NONE);
+                Owner.NONE,
+                false);
     }
 
     /** An outcome without a result, in the entry at {@code index}. */
@@ -85,6 +111,7 @@ final class Outcomes {
                 0,
                 0,
                 ReleaseLevel.LOCAL,
-                Owner.NONE);
+                Owner.NONE,
+                false);
     }
 }

@@ -28,7 +28,8 @@ import java.util.concurrent.locks.LockSupport;
  * answer otherwise; {@code long N} gives an event of N bytes; {@code take N} takes N milliseconds in the variant {@code
  * broken}. The variant {@code undoing} can return to earlier states. Of the variant {@code fragile} a process can make only
  * two, which gives no snapshot after three inputs, and ends with its process when it is given one with four. The variant
- * {@code slow} takes two seconds for a snapshot after ten inputs.
+ * {@code slow} takes two seconds for a snapshot after ten inputs. The input {@code fail} gets the fallback reply -1
+ * from every variant, and {@code stumble} only from {@code broken}.
  */
 class LedgerMachine implements StateMachine {
 
@@ -103,6 +104,11 @@ class LedgerMachine implements StateMachine {
         String text = new String(bytes, StandardCharsets.UTF_8);
         if (variant.equals("broken") && text.equals("throw")) {
             throw new IllegalStateException("planted");
+        }
+        if (text.equals("fail") || variant.equals("broken") && text.equals("stumble")) {
+            outputs.markFailed(new ArithmeticException("planted"));
+            outputs.reply(new byte[] {-1, -1, -1, -1, -1, -1, -1, -1});
+            return;
         }
         while (variant.equals("broken") && text.equals("hang")) {
             Thread.onSpinWait();

@@ -46,7 +46,8 @@ public final class Records {
                 chainDigest,
                 0,
                 ReleaseLevel.LOCAL,
-                Owner.NONE);
+                Owner.NONE,
+                false);
     }
 
     /** The outcome that comes next in a history in which each output is its sequence and {@code text}. */

@@ -89,7 +89,8 @@ final class ResultCodecTest {
                         0,
                         0,
                         ReleaseLevel.LOCAL,
-                        Owner.NONE)))
+                        Owner.NONE,
+                        false)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("not a new result");
     }

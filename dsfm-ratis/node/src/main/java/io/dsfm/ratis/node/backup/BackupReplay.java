@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.backup;
 
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.FallbackTally;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.StateDigests;
@@ -22,6 +23,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Replays a backup into a replica, to its end or to a {@link RestorePoint}.
@@ -30,6 +33,7 @@ import java.util.stream.Stream;
  */
 final class BackupReplay implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(BackupReplay.class);
     /** The highest limit that a node can configure, so that every released output fits. */
     private static final int OUTPUT_BYTES_MAX = 16 << 20;
 
@@ -37,6 +41,7 @@ final class BackupReplay implements AutoCloseable {
     private final StateMachineProvider provider;
     private final RestorePoint until;
     private final Replica replica;
+    private final FallbackTally fallbacks = new FallbackTally();
 
     BackupReplay(
             BackupReader backup, StateMachineProvider provider, List<StateMachineProvider> others, RestorePoint until) {
@@ -77,6 +82,7 @@ final class BackupReplay implements AutoCloseable {
         if (replica.lastIndex() == 0) {
             throw new RestoreException(Kind.NOT_THERE, "the backup has no inputs up to the restore point");
         }
+        fallbacks.note(provider.variant()).ifPresent(note -> LOG.warn("{}", note));
         return replica;
     }
 
@@ -125,7 +131,11 @@ final class BackupReplay implements AutoCloseable {
     private void execute(InputBatch batch) throws RestoreException {
         CheckpointMismatch mismatch;
         try {
-            mismatch = replica.execute(batch, until.sequence(), outcome -> {});
+            mismatch = replica.execute(batch, until.sequence(), outcome -> {
+                if (outcome.isFallback()) {
+                    fallbacks.add(outcome, replica.fallbackCause());
+                }
+            });
         } catch (VersionException e) {
             throw missing(e);
         } catch (ExecutionException e) {
@@ -141,6 +151,9 @@ final class BackupReplay implements AutoCloseable {
                     "variant " + provider.variant()
                             + " does not reproduce the results that the group released up to sequence "
                             + mismatch.sequence() + "; 'dsfm replay --compare' on a node's data finds the input");
+        }
+        if (replica.sequence() < until.sequence()) { // otherwise the entry was cut short
+            fallbacks.onChecked(batch);
         }
     }
 

@@ -118,6 +118,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     private final CatchUpProtocol catchUp;
     private final Rivals rivals;
     private final SnapshotProtocol snapshotPolls;
+    private final FallbackProtocol fallbacks;
 
     private volatile @Nullable Future<?> ticking;
     private volatile int ticks;
@@ -188,6 +189,8 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
                 sender, log, execution, lease, config.timeouts().electionMax());
         rivals = new Rivals(config, directory, members::contains, () -> catchUp.leaderId() != null, fatal);
         snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
+        fallbacks = new FallbackProtocol(node, members, network, log, execution);
+        execution.release().fallbacks().connect(fallbacks);
         if (join.isParticipating()) {
             appendGate.open();
         }
@@ -369,7 +372,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
 
     @Override
     public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
-        return snapshotPolls.onRequest(from, body);
+        return FallbackMessages.isRequest(body) ? fallbacks.onRequest(from, body) : snapshotPolls.onRequest(from, body);
     }
 
     private boolean hasLease() {

@@ -2,9 +2,11 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
@@ -71,6 +73,7 @@ public final class Instance implements Runnable {
     private final Wake wake;
     private final TaskQueue tasks = new TaskQueue();
     private final OutcomeQueue outcomes = new OutcomeQueue(OUTCOMES_WAITING_MAX);
+    private final FallbackLog fallbackLog = new FallbackLog();
     private final Quarantine quarantine = new Quarantine();
     private final ProcessReplacement replacement;
     private final Thread thread;
@@ -347,14 +350,15 @@ public final class Instance implements Runnable {
 
     private void execute(InputBatch batch) {
         long committedIndex = feed.committed().index();
-        replica.replay(quarantine.isRebuilding() || feed.isReplay(ordinal, batch.index()));
+        boolean isReplay = quarantine.isRebuilding() || feed.isReplay(ordinal, batch.index());
+        replica.replay(isReplay);
         replica.forgetBefore(committedIndex);
         if (batch.index() > committedIndex) {
             replica.mark();
         }
         CheckpointMismatch mismatch;
         try {
-            mismatch = replica.execute(batch, this::pass);
+            mismatch = replica.execute(batch, outcome -> onOutcome(outcome, isReplay));
         } catch (MachineLostException e) {
             onLost(e, batch.index());
             return;
@@ -372,6 +376,18 @@ public final class Instance implements Runnable {
         if (mismatch != null && !quarantine.isRebuilding()) {
             listener.onCheckpointMismatch(this, mismatch, batch.index());
         }
+    }
+
+    private void onOutcome(Outcome outcome, boolean isReplay) {
+        if (outcome.isFallback() && quarantine.isRebuilding()) {
+            append(new OutcomeQueue.Replayed(outcome));
+        } else if (outcome.isFallback()) {
+            outcomes.fallbacks().add(outcome.position(), new EntryId(progress.term(), progress.index()));
+            if (!isReplay) {
+                fallbackLog.onFallback(this, outcome, replica.fallbackCause());
+            }
+        }
+        pass(outcome);
     }
 
     private void rollBackTo(long index, long epoch) throws IOException {
@@ -545,6 +561,11 @@ public final class Instance implements Runnable {
     /** Returns the number of rebuilds. State from before the latest rebuild must not be trusted. */
     public long rebuilds() {
         return quarantine.rebuilds();
+    }
+
+    /** Returns the number of inputs, other than replayed ones, for which the state machine produced a fallback. */
+    public long fallbacks() {
+        return fallbackLog.count();
     }
 
     public InstanceState state() {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queue from an instance to the release thread. It holds {@link Outcome}s in position order, and the markers
- * {@link RolledBack}, {@link Rebuilt} and {@link Failed}.
+ * {@link RolledBack}, {@link Replayed}, {@link Rebuilt} and {@link Failed}.
  *
  * <p>Threading: the instance's thread adds, and the release thread takes.
  */
@@ -19,6 +19,9 @@ public final class OutcomeQueue {
      */
     public record RolledBack(long epoch, long position) {}
 
+    /** The instance produced a fallback while it was being rebuilt. */
+    public record Replayed(Outcome fallback) {}
+
     /** The instance was rebuilt, and continues as after {@link RolledBack}. */
     public record Rebuilt(long epoch, long position, long chainDigest) {}
 
@@ -26,6 +29,7 @@ public final class OutcomeQueue {
     public record Failed(QuarantineReason reason) {}
 
     private final SpscAtomicArrayQueue<Object> queue;
+    private final UndecidedFallbacks fallbacks = new UndecidedFallbacks();
 
     OutcomeQueue(int capacity) {
         queue = new SpscAtomicArrayQueue<>(capacity);
@@ -38,7 +42,27 @@ public final class OutcomeQueue {
 
     /** Takes the next outcome or marker, or returns null. */
     public @Nullable Object poll() {
-        return queue.poll();
+        Object next = queue.poll();
+        if (next instanceof Outcome outcome) {
+            if (outcome.isFallback()) {
+                fallbacks.onTaken();
+            }
+        } else if (next instanceof RolledBack rolledBack) {
+            fallbacks.onUndone(rolledBack.position());
+        } else if (next instanceof Rebuilt) {
+            fallbacks.onUndone(0);
+        }
+        return next;
+    }
+
+    /** Returns what {@link #poll} would take. */
+    public @Nullable Object peek() {
+        return queue.peek();
+    }
+
+    /** Returns the fallbacks that have entered this queue. The instance adds each one there first. */
+    public UndecidedFallbacks fallbacks() {
+        return fallbacks;
     }
 
     public int size() {
@@ -48,5 +72,6 @@ public final class OutcomeQueue {
     /** Discards everything. The instance must be paused. */
     public void clear() {
         queue.clear();
+        fallbacks.onCleared();
     }
 }

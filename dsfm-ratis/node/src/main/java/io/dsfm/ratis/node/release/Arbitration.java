@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.ArbiterEffects;
 import io.dsfm.ratis.core.DisputePolicy;
 import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.FallbackRuling;
 import io.dsfm.ratis.core.InstanceScore;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.QuarantineReason;
@@ -17,6 +18,7 @@ import io.dsfm.ratis.node.instance.OutcomeQueue;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.EntryFeed;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * The first half of the release pipeline. It feeds the instances' outcomes to the {@link Arbiter}, passes each result to
@@ -36,6 +38,9 @@ final class Arbitration implements ArbiterEffects {
     private final PendingQueries pendingQueries;
     private final ReleaseLevel level;
     private final long stallNanos;
+    private final FallbackAgent fallbacks;
+    /** By instance: whether its current rebuild has failed on an input that has an ordinary result. */
+    private final boolean[] isRebuildWrong;
 
     private volatile boolean isHalted;
 
@@ -45,7 +50,8 @@ final class Arbitration implements ArbiterEffects {
             ReleaseRules rules,
             DivergenceAlarm alarm,
             ReleaseGate gate,
-            PendingQueries pendingQueries) {
+            PendingQueries pendingQueries,
+            Executor releaseCycle) {
         this.instances = instances;
         this.feed = feed;
         this.alarm = alarm;
@@ -59,6 +65,8 @@ final class Arbitration implements ArbiterEffects {
                 ReleasePolicy.parse(rules.arbiter().policy()),
                 DisputePolicy.valueOf(rules.arbiter().dispute().name()),
                 this);
+        this.fallbacks = new FallbackAgent(arbiter, releaseCycle);
+        this.isRebuildWrong = new boolean[instances.size()];
     }
 
     /** Applies a pending log truncation; returns whether there was one. */
@@ -75,6 +83,7 @@ final class Arbitration implements ArbiterEffects {
 
     /** Arbitrates the queued outcomes and detects stalls; returns whether there were any outcomes. */
     boolean doWork(long nowNanos) {
+        fallbacks.onTime(nowNanos);
         boolean isBusy = false;
         for (Instance instance : instances) {
             isBusy |= takeOutcomes(instance, nowNanos);
@@ -85,13 +94,21 @@ final class Arbitration implements ArbiterEffects {
             }
         }
         arbiter.tick(nowNanos, stallNanos);
+        fallbacks.flush();
+        long compared = arbiter.comparedPosition();
+        for (Instance instance : instances) {
+            if (arbiter.isTrusted(instance.ordinal())) {
+                instance.outcomes().fallbacks().onCompared(compared);
+            }
+        }
         isHalted = arbiter.isDisputed() && isHalted;
         return isBusy;
     }
 
     private boolean takeOutcomes(Instance instance, long nowNanos) {
         for (int taken = 0; taken < OUTCOMES_PER_TURN; taken++) {
-            Object next = instance.outcomes().poll();
+            Object next =
+                    isAheadOfFallback(instance) ? null : instance.outcomes().poll();
             if (next == null) {
                 return taken > 0;
             }
@@ -101,6 +118,8 @@ final class Arbitration implements ArbiterEffects {
             } else if (next instanceof OutcomeQueue.Rebuilt rebuilt) {
                 takeTruncation();
                 readmit(instance, rebuilt);
+            } else if (next instanceof OutcomeQueue.Replayed replayed) {
+                isRebuildWrong[instance.ordinal()] |= arbiter.hasSucceeded(replayed.fallback());
             } else if (next instanceof OutcomeQueue.Failed failed) {
                 arbiter.onUntrusted(instance.ordinal(), failed.reason());
             } else {
@@ -114,8 +133,19 @@ final class Arbitration implements ArbiterEffects {
         return true;
     }
 
+    /** Whether a rebuilt instance must wait for a fallback to be decided. Rejecting it would cost another rebuild. */
+    private boolean isAheadOfFallback(Instance instance) {
+        return !arbiter.isTrusted(instance.ordinal())
+                && instance.outcomes().peek() instanceof OutcomeQueue.Rebuilt rebuilt
+                && rebuilt.position() > arbiter.decidedPosition()
+                && arbiter.isAtFallback();
+    }
+
     private void readmit(Instance instance, OutcomeQueue.Rebuilt rebuilt) {
-        if (!arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
+        boolean isWrong = isRebuildWrong[instance.ordinal()];
+        isRebuildWrong[instance.ordinal()] = false;
+        if (!isWrong
+                && !arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
                 && arbiter.tryReadmit(instance.ordinal(), rebuilt.position(), rebuilt.epoch())) {
             instance.trust();
             alarm.onReadmitted(instance.ordinal());
@@ -156,8 +186,25 @@ final class Arbitration implements ArbiterEffects {
         alarm.onHalted(position);
     }
 
+    @Override
+    public void onFallback(Outcome fallback) {
+        fallbacks.onFallback(fallback);
+    }
+
+    @Override
+    public FallbackRuling rule(Outcome fallback, boolean isUnanimous) {
+        return fallbacks.rule(fallback, isUnanimous);
+    }
+
+    FallbackAgent fallbacks() {
+        return fallbacks;
+    }
+
     /** Quarantines an instance for a reason found outside the arbiter. */
     void distrust(int instance, QuarantineReason reason) {
+        if (reason == QuarantineReason.DISAGREED) { // with the leader's checkpoint
+            arbiter.forgetResults();
+        }
         arbiter.onUntrusted(instance, reason);
     }
 

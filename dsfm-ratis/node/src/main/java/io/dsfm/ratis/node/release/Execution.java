@@ -380,13 +380,17 @@ public final class Execution implements InstanceListener {
         return null;
     }
 
-    /** The newest entry executed by a trusted instance. If it is from an earlier term, it may have been truncated. */
+    /**
+     * The newest entry that a trusted instance has executed, up to its first undecided fallback. If it is from an
+     * earlier term, it may have been truncated.
+     */
     public EntryId executed() {
         EntryId newest = EntryId.NONE;
         for (Instance instance : instances) {
             Progress progress = instance.progress();
-            if (instance.isTrusted() && progress.index() > newest.index()) {
-                newest = new EntryId(progress.term(), progress.index());
+            EntryId executed = instance.outcomes().fallbacks().limit(new EntryId(progress.term(), progress.index()));
+            if (instance.isTrusted() && executed.index() > newest.index()) {
+                newest = executed;
             }
         }
         return newest;

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /**
  * Queries in progress: those that await an instance's answer, and those whose answer is held back because it reflects
@@ -25,6 +26,8 @@ final class PendingQueries {
         private long index;
         /** Breaks ties in arrival order. */
         private long number;
+        /** Whether the fallbacks that the answer reflects have become results. */
+        private BooleanSupplier isDecided = () -> true;
 
         private Held(CompletableFuture<byte[]> reply) {
             this.reply = reply;
@@ -47,9 +50,10 @@ final class PendingQueries {
     }
 
     /** An instance answered from its state at {@code index}. Ignored if the query has already failed. */
-    void onAnswer(Held query, long index, byte[] answer) {
+    void onAnswer(Held query, long index, BooleanSupplier isDecided, byte[] answer) {
         if (asked.remove(query)) {
             query.index = index;
+            query.isDecided = isDecided;
             query.answer = answer;
             query.number = answers++;
             answered.add(query);
@@ -64,7 +68,9 @@ final class PendingQueries {
     /** Sends the answers that reflect no entry after {@code releasableIndex}; returns whether there were any. */
     boolean release(long releasableIndex) {
         boolean isBusy = false;
-        for (Held next = answered.peek(); next != null && next.index <= releasableIndex; next = answered.peek()) {
+        for (Held next = answered.peek();
+                next != null && next.index <= releasableIndex && next.isDecided.getAsBoolean();
+                next = answered.peek()) {
             answered.remove();
             next.reply.complete(next.answer);
             isBusy = true;

@@ -9,13 +9,15 @@ import io.dsfm.ratis.proto.RefusalReason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs queries, which are linearizable on the leader. An instance answers once its state includes every committed input
- * and every input whose result was released at any level. The answer is held back until that state is releasable.
+ * and every input whose result was released at any level. The answer is held back until that state is releasable,
+ * and includes no undecided fallback.
  *
  * <p>Threading: {@link #ask} runs in the release duty cycle, so no result is released concurrently. Answers arrive on
  * the instances' threads and are passed back to the duty cycle.
@@ -65,7 +67,8 @@ final class Queries {
                     requireHealthy(asked, replica);
                     byte[] answer = replica.query(query);
                     long index = replica.lastIndex();
-                    releaseCycle.execute(() -> held.onAnswer(begun, index, answer));
+                    BooleanSupplier isDecided = asked.outcomes().fallbacks().decided();
+                    releaseCycle.execute(() -> held.onAnswer(begun, index, isDecided, answer));
                     return index;
                 })
                 .whenComplete((index, failure) -> {

@@ -114,7 +114,7 @@ public final class ReleaseAgent {
         this.publisher = publisher;
         this.times = new ReleaseTimer(publisher, rules.level(), hops);
         this.gate = new ReleaseGate(times);
-        this.arbitration = new Arbitration(this.instances, feed, rules, alarm, gate, pendingQueries);
+        this.arbitration = new Arbitration(this.instances, feed, rules, alarm, gate, pendingQueries, this::command);
         this.level = rules.level();
         this.cover = new CoverTracker(rules.voters().size(), rules.self());
         this.voters = rules.voters();
@@ -404,6 +404,11 @@ public final class ReleaseAgent {
     /** Each instance's arbitration statistics. */
     public CompletableFuture<List<InstanceScore>> scores() {
         return ask(arbitration::scores);
+    }
+
+    /** The exchange with other nodes about fallbacks. */
+    public FallbackAgent fallbacks() {
+        return arbitration.fallbacks();
     }
 
     /** Registers the latency metrics. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
@@ -178,8 +179,9 @@ class RemoteMachine implements PipelinedMachine {
 
     private void takeOutput(boolean isReplyDue, Outputs outputs) {
         require(MessageType.OUTPUT, 1 + Long.BYTES);
+        boolean isFallback = (answer.body().get() & MessageType.FALLBACK_FLAG) != 0;
         // Skips the digest, which is requested separately so that it can be timed.
-        answer.body().position(answer.body().position() + 1 + Long.BYTES);
+        answer.body().position(answer.body().position() + Long.BYTES);
         byte[] encoded = answer.readBytes();
         OutputReader reader = new OutputReader(encoded);
         if (isReplyDue) {
@@ -200,6 +202,10 @@ class RemoteMachine implements PipelinedMachine {
                 outputs.cancelTimer(timerId);
             }
         });
+        if (isFallback) {
+            String cause = StandardCharsets.UTF_8.decode(reader.trailer()).toString();
+            outputs.markFailed(new RemoteFailureException(cause.strip()));
+        }
     }
 
     @Override

@@ -15,7 +15,7 @@ final class PendingQueriesTest {
 
     private CompletableFuture<byte[]> ask(int number, long index) {
         CompletableFuture<byte[]> shown = new CompletableFuture<>();
-        answers.onAnswer(answers.begin(shown), index, new byte[] {(byte) number});
+        answers.onAnswer(answers.begin(shown), index, () -> true, new byte[] {(byte) number});
         shown.thenAccept(answer -> gone.add((int) answer[0]));
         return shown;
     }
@@ -44,7 +44,7 @@ final class PendingQueriesTest {
         PendingQueries.Held late = answers.begin(asked);
 
         answers.failAll();
-        answers.onAnswer(late, 6, new byte[] {2});
+        answers.onAnswer(late, 6, () -> true, new byte[] {2});
 
         assertThat(answers.release(10)).isFalse();
         assertThat(answered).isCompletedExceptionally();

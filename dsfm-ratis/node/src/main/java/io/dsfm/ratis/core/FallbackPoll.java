@@ -1,0 +1,244 @@
+package io.dsfm.ratis.core;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a {@linkplain Outcome#isFallback fallback} may become this node's result, by asking the other voters.
+ * They may run other variants, and an ordinary output beats any fallback.
+ *
+ * <ol>
+ *   <li>A follower adopts its leader's decision, and waits for it.
+ *   <li>The leader, and a follower whose leader is unreachable or cannot tell, reject the fallback as soon as one voter
+ *       has succeeded.
+ *   <li>Otherwise they accept it once a quorum has answered and no voter is awaited. A voter is awaited for
+ *       {@link #WAIT_NANOS}. One that misses this deadline is skipped for {@link #SKIP_NANOS}, or until it has caught
+ *       up. The leader does not wait for an unreachable voter.
+ * </ol>
+ *
+ * <p>Each voter has at most one request in flight, which carries a batch of questions.
+ *
+ * <p>Threading: one thread. All times are on one monotonic clock.
+ */
+public final class FallbackPoll {
+
+    /** The maximum number of questions in a request. */
+    public static final int QUESTIONS_MAX = 1_024;
+
+    static final long WAIT_NANOS = 500_000_000L;
+    static final long SKIP_NANOS = 10_000_000_000L;
+    /** The pause before a question whose request failed is repeated. */
+    static final long RETRY_NANOS = 20_000_000L;
+
+    /**
+     * This node's view of the group.
+     *
+     * @param leader null if unknown
+     */
+    public record Group(
+            String self, List<String> voters, @Nullable String leader) {}
+
+    /**
+     * Asks what happened to an input. The term and the position identify it, even before it is committed.
+     *
+     * @param chainDigest the asker's digest of all outputs up to and including the fallback
+     */
+    public record Question(long term, long index, long position, long sequence, long chainDigest) {
+
+        static Question of(Outcome fallback) {
+            long sequence = Objects.requireNonNull(fallback.response()).sequence();
+            return new Question(
+                    fallback.term(), fallback.logIndex(), fallback.position(), sequence, fallback.chainDigest());
+        }
+    }
+
+    /**
+     * A batch of questions for one voter, in position order.
+     *
+     * @param isDecisionNeeded whether the asker follows the voter as its leader
+     */
+    public record Request(String voter, boolean isDecisionNeeded, List<Question> questions) {}
+
+    /** The latest answer to a question. A null verdict means that the request failed. */
+    private record Answer(@Nullable FallbackVerdict verdict, long nanos) {}
+
+    private record Undecided(Question question, long sinceNanos, Map<String, Answer> answers) {
+
+        @Nullable
+        FallbackVerdict verdictOf(String voter) {
+            Answer answer = answers.get(voter);
+            return answer == null ? null : answer.verdict;
+        }
+
+        boolean isUnreachable(String voter) {
+            return answers.containsKey(voter) && verdictOf(voter) == null;
+        }
+    }
+
+    private static final class Voter {
+        private boolean isAsked;
+        private boolean isSkipped;
+        private long skippedNanos;
+        /** When a fallback last waited for others. The voter may have waited too, so its deadline starts no earlier. */
+        private long excusedNanos = Long.MIN_VALUE;
+    }
+
+    private final TreeMap<Long, Undecided> undecided = new TreeMap<>();
+    private final Map<String, Voter> voters = new HashMap<>();
+
+    /** Starts asking about a fallback, unless another instance's fallback for the same input already has. */
+    public void open(Outcome fallback, long nowNanos) {
+        Undecided known = undecided.get(fallback.position());
+        if (known == null || known.question.term() != fallback.term()) {
+            undecided.put(fallback.position(), new Undecided(Question.of(fallback), nowNanos, new HashMap<>()));
+        }
+    }
+
+    /** Stops asking about positions up to {@code decidedPosition} and above {@code highestPosition}. */
+    public void retain(long decidedPosition, long highestPosition) {
+        undecided.headMap(decidedPosition, true).clear();
+        undecided.tailMap(highestPosition, false).clear();
+    }
+
+    /** Whether there is nothing to ask about. */
+    public boolean isIdle() {
+        return undecided.isEmpty();
+    }
+
+    /** Returns the requests to send. Each must end in {@link #onReply} or {@link #onFailure}. */
+    public List<Request> requests(Group group, long nowNanos) {
+        List<Request> requests = new ArrayList<>();
+        for (String node : group.voters()) {
+            if (node.equals(group.self()) || voter(node).isAsked) {
+                continue;
+            }
+            boolean isLeader = node.equals(group.leader());
+            List<Question> questions = undecided.values().stream()
+                    .filter(one -> isDue(one.answers.get(node), isLeader, nowNanos))
+                    .limit(QUESTIONS_MAX)
+                    .map(Undecided::question)
+                    .toList();
+            if (!questions.isEmpty()) {
+                voter(node).isAsked = true;
+                requests.add(new Request(node, isLeader, questions));
+            }
+        }
+        return requests;
+    }
+
+    private static boolean isDue(@Nullable Answer last, boolean isLeader, long nowNanos) {
+        if (last == null) {
+            return true;
+        }
+        return last.verdict == null ? nowNanos - last.nanos >= RETRY_NANOS : !last.verdict.isFinal(isLeader);
+    }
+
+    /** Records a voter's verdicts, one for each question of the request. */
+    public void onReply(Request request, List<FallbackVerdict> verdicts, long nowNanos) {
+        Voter voter = voter(request.voter());
+        voter.isAsked = false;
+        voter.isSkipped &= verdicts.contains(FallbackVerdict.NOT_YET);
+        for (int i = 0; i < verdicts.size(); i++) {
+            record(request.voter(), request.questions().get(i), new Answer(verdicts.get(i), nowNanos));
+        }
+    }
+
+    /** Records that a request got no reply. */
+    public void onFailure(Request request, long nowNanos) {
+        voter(request.voter()).isAsked = false;
+        request.questions().forEach(question -> record(request.voter(), question, new Answer(null, nowNanos)));
+    }
+
+    private void record(String voter, Question question, Answer answer) {
+        Undecided asked = undecided.get(question.position());
+        if (asked != null && asked.question.equals(question)) {
+            asked.answers.put(voter, answer);
+        }
+    }
+
+    /**
+     * Rules on the first undecided position.
+     *
+     * @param isUnanimous whether all of this node's trusted instances have failed on the input
+     */
+    public FallbackRuling rule(Outcome fallback, boolean isUnanimous, Group group, long nowNanos) {
+        open(fallback, nowNanos);
+        Undecided first = Objects.requireNonNull(undecided.get(fallback.position()));
+        FallbackRuling ruling = followLeader(first, group);
+        if (ruling == null) {
+            ruling = count(first, group, nowNanos);
+        }
+        if (ruling == FallbackRuling.ACCEPT && !isUnanimous) {
+            ruling = FallbackRuling.WAIT;
+        }
+        if (ruling == FallbackRuling.WAIT) {
+            for (String node : group.voters()) {
+                if (hasAnswered(first, node)) {
+                    voter(node).excusedNanos = nowNanos;
+                }
+            }
+        }
+        return ruling;
+    }
+
+    /** Returns null if there is no leader's decision to wait for. */
+    private static @Nullable FallbackRuling followLeader(Undecided first, Group group) {
+        String leader = group.leader();
+        if (leader == null
+                || leader.equals(group.self())
+                || !group.voters().contains(leader)
+                || first.isUnreachable(leader)) {
+            return null;
+        }
+        return switch (Objects.requireNonNullElse(first.verdictOf(leader), FallbackVerdict.NOT_YET)) {
+            case ACCEPTED -> FallbackRuling.ACCEPT;
+            case SUCCEEDED -> FallbackRuling.REJECT;
+            case NOT_YET, FAILED -> FallbackRuling.WAIT;
+            case UNKNOWN -> null;
+        };
+    }
+
+    private FallbackRuling count(Undecided first, Group group, long nowNanos) {
+        boolean isLeader = group.self().equals(group.leader());
+        boolean isWaiting = false;
+        int reached = 0;
+        for (String node : group.voters()) {
+            FallbackVerdict verdict = first.verdictOf(node);
+            if (verdict == FallbackVerdict.SUCCEEDED) {
+                return FallbackRuling.REJECT;
+            }
+            boolean isSelf = node.equals(group.self());
+            reached += isSelf || verdict != null ? 1 : 0;
+            isWaiting |= !isSelf && !hasAnswered(first, node) && isAwaited(first, node, isLeader, nowNanos);
+        }
+        return isWaiting || reached * 2 <= group.voters().size() ? FallbackRuling.WAIT : FallbackRuling.ACCEPT;
+    }
+
+    private static boolean hasAnswered(Undecided first, String node) {
+        FallbackVerdict verdict = first.verdictOf(node);
+        return verdict != null && verdict != FallbackVerdict.NOT_YET;
+    }
+
+    private boolean isAwaited(Undecided first, String node, boolean isLeader, long nowNanos) {
+        Voter voter = voter(node);
+        if (voter.isSkipped && nowNanos - voter.skippedNanos < SKIP_NANOS) {
+            return false;
+        }
+        boolean isInTime = nowNanos - Math.max(first.sinceNanos, voter.excusedNanos) < WAIT_NANOS;
+        if (first.isUnreachable(node)) {
+            return isInTime && !isLeader; // a node that has just started may not have connected yet
+        }
+        voter.isSkipped = !isInTime;
+        voter.skippedNanos = nowNanos;
+        return isInTime;
+    }
+
+    private Voter voter(String node) {
+        return voters.computeIfAbsent(node, unused -> new Voter());
+    }
+}

@@ -1,0 +1,51 @@
+package io.dsfm.ratis.core;
+
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Counts the {@linkplain Outcome#isFallback fallbacks} of an offline replay. The log does not record whether the group
+ * accepted them, so only a later checkpoint can show that another variant's output won. It cannot even do that for a
+ * timer, whose output may be empty either way.
+ *
+ * <p>Threading: one thread.
+ */
+public final class FallbackTally {
+
+    private long count;
+    private String first = "";
+    private long lastSequence;
+    private boolean hasTimer;
+    private long checkedSequence;
+
+    /** Records a fallback. */
+    public void add(Outcome fallback, Throwable cause) {
+        lastSequence = Objects.requireNonNull(fallback.response()).sequence();
+        hasTimer |= fallback.kind() == OutcomeKind.TIMER_FIRED;
+        if (count++ == 0) {
+            first = "firstSequence=" + lastSequence + ", cause=" + cause;
+        }
+    }
+
+    /** Records the checkpoints of an entry that was executed to its end without a mismatch. */
+    public void onChecked(InputBatch batch) {
+        for (Input input : batch.inputs()) {
+            if (input instanceof Input.Checkpoint checkpoint) {
+                checkedSequence = Math.max(checkedSequence, checkpoint.sequence());
+            }
+        }
+    }
+
+    /** Returns a note for the user; empty if there was no fallback. */
+    public Optional<String> note(String variant) {
+        if (count == 0) {
+            return Optional.empty();
+        }
+        String doubt = hasTimer || lastSequence > checkedSequence
+                ? "; no checkpoint confirms that the group did too, so if it also ran another implementation, use that"
+                        + " one and compare the digests"
+                : ", as the group did";
+        return Optional.of("variant " + variant + " failed on inputs and rolled them back" + doubt + ": inputs=" + count
+                + ", " + first);
+    }
+}

@@ -1,0 +1,98 @@
+package io.dsfm.ratis.node.coordination;
+
+import io.dsfm.ratis.core.FallbackPoll;
+import io.dsfm.ratis.core.FallbackPoll.Question;
+import io.dsfm.ratis.core.FallbackVerdict;
+import io.dsfm.ratis.node.log.RatisLog;
+import io.dsfm.ratis.node.membership.Members;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.FallbackPeers;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Carries the questions of a {@link FallbackPoll} between nodes.
+ *
+ * <p>Threading: any thread; non-blocking.
+ */
+final class FallbackProtocol implements FallbackPeers {
+
+    /** How many of a request's last questions are looked up in the stored results. Checkpoints cover earlier ones. */
+    private static final int LOOKUPS_MAX = 16;
+
+    private final String self;
+    private final Members members;
+    private final PeerNetwork network;
+    private final RatisLog log;
+    private final Execution execution;
+
+    FallbackProtocol(String self, Members members, PeerNetwork network, RatisLog log, Execution execution) {
+        this.self = self;
+        this.members = members;
+        this.network = network;
+        this.log = log;
+        this.execution = execution;
+    }
+
+    @Override
+    public FallbackPoll.Group group() {
+        return new FallbackPoll.Group(self, members.voters(), log.isStarted() ? log.leaderId() : null);
+    }
+
+    @Override
+    public CompletableFuture<List<FallbackVerdict>> ask(FallbackPoll.Request request) {
+        byte[] body =
+                FallbackMessages.encode(new FallbackMessages.Ask(request.isDecisionNeeded(), request.questions()));
+        return network.ask(request.voter(), PeerMessage.PROGRESS, body)
+                .exceptionallyCompose(failure -> SnapshotMessages.isUnsupported(failure)
+                        ? CompletableFuture.completedFuture(new byte[0])
+                        : CompletableFuture.failedFuture(failure))
+                .thenApply(reply ->
+                        FallbackMessages.decodeReply(reply, request.questions().size()));
+    }
+
+    /** Handles another node's request. */
+    CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+        FallbackMessages.Ask ask;
+        try {
+            ask = FallbackMessages.decodeRequest(body);
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.failedFuture(new PeerException(e.getMessage() + ", from=" + from));
+        }
+        return execution
+                .release()
+                .fallbacks()
+                .answer(ask.questions(), ask.isDecisionNeeded())
+                .thenCompose(verdicts -> withStoredResults(ask.questions(), verdicts))
+                .thenApply(FallbackMessages::encode);
+    }
+
+    /**
+     * Consults the result stream where the arbiter cannot tell, as after a restart from a later snapshot. If a committed
+     * result differs from the asker's fallback, the fallback must not be accepted.
+     */
+    private CompletableFuture<List<FallbackVerdict>> withStoredResults(
+            List<Question> questions, List<FallbackVerdict> known) {
+        List<FallbackVerdict> verdicts = new ArrayList<>(known);
+        CompletableFuture<?> lookups = CompletableFuture.completedFuture(null);
+        for (int i = Math.max(0, questions.size() - LOOKUPS_MAX); i < questions.size(); i++) {
+            int at = i;
+            Question question = questions.get(i);
+            if (known.get(i) == FallbackVerdict.UNKNOWN && execution.isFit() && log.isStarted()) {
+                lookups = lookups.thenCompose(previous -> execution.stream().chainDigest(question.sequence()))
+                        .thenAccept(stored -> {
+                            if (stored != null
+                                    && stored != question.chainDigest()
+                                    && execution.feed().termAt(question.index()) == question.term()) {
+                                verdicts.set(at, FallbackVerdict.SUCCEEDED);
+                            }
+                        });
+            }
+        }
+        return lookups.thenApply(done -> verdicts);
+    }
+}

@@ -1,0 +1,54 @@
+package io.dsfm.ratis.node.instance;
+
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Counts and logs the inputs on which an instance failed and produced a {@linkplain Outcome#isFallback fallback}. Each
+ * place in the code is rate-limited separately, so that a frequent bug does not hide another.
+ *
+ * <p>Threading: the instance's thread. Any thread may read the count.
+ */
+final class FallbackLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FallbackLog.class);
+    /** The number of stack frames that identify a bug. */
+    private static final int FRAMES = 8;
+
+    private final RateLimitedWarning limiter = new RateLimitedWarning();
+    private final AtomicLong count = new AtomicLong();
+
+    void onFallback(Instance instance, Outcome fallback, Throwable cause) {
+        long number = count.incrementAndGet();
+        if (limiter.isDue(place(cause), System.nanoTime())) {
+            LOG.error(
+                    "the state machine failed on an input and rolled it back; deploy the fix as a new version, since"
+                            + " it changes results: instance={}, sequence={}, index={}, clientId={}, failures={}",
+                    instance,
+                    Objects.requireNonNull(fallback.response()).sequence(),
+                    fallback.logIndex(),
+                    fallback.clientId(),
+                    number,
+                    cause);
+        }
+    }
+
+    /** Identifies a bug by its top stack frames. A host process sends those as part of the message. */
+    static String place(Throwable cause) {
+        Stream<String> remote = String.valueOf(cause.getMessage()).lines().filter(line -> line.startsWith("\tat "));
+        return Stream.concat(remote, Arrays.stream(cause.getStackTrace()).map(StackTraceElement::toString))
+                .limit(FRAMES)
+                .collect(Collectors.joining(" ", cause.getClass().getName() + " ", ""));
+    }
+
+    long count() {
+        return count.get();
+    }
+}
