@@ -101,6 +101,11 @@ public final class LedgerRelease {
                     if (RULES.contains("throws") && text.equals("throw")) {
                         throw new IllegalStateException("planted");
                     }
+                    if (text.equals(@VERSION@ == 1 ? "old bug" : "new bug")) {
+                        outputs.markFailed(new IllegalStateException("planted"));
+                        outputs.reply(new byte[24]);
+                        return;
+                    }
                     while (RULES.contains("hangs") && text.equals("hang")) {
                         Thread.onSpinWait();
                     }

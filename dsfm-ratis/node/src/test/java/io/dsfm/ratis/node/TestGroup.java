@@ -315,6 +315,10 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
+    boolean isRunning(String node) {
+        return nodes.containsKey(node);
+    }
+
     void stop(String node) {
         nodes.remove(node).close();
     }

@@ -147,6 +147,22 @@ final class VersionPairTest {
     }
 
     @Test
+    void aNewFallbackIsUnintendedAndAFixedOneIsIntended() throws Exception {
+        VersionComparison found = compare(versions(""), "new bug", "book 1", "old bug", "book 2");
+
+        assertThat(found.getCompared()).isEqualTo(4);
+        assertThat(found.getUnintended()).isEqualTo(1);
+        assertThat(found.getIntended()).isEqualTo(1);
+        assertThat(found.getKindsList())
+                .filteredOn(kind -> !kind.getIntended())
+                .singleElement()
+                .satisfies(kind -> {
+                    assertThat(kind.getDiffersIn()).isEqualTo("it fails");
+                    assertThat(kind.getSamples(0).getLater().getFailure()).contains("planted");
+                });
+    }
+
+    @Test
     void aVersionThatDoesNotTakeTheStateIsTriedAgainEverMoreSeldom() throws Exception {
         ComparedVersions versions = versions("unable");
         Findings findings = new Findings(versions);

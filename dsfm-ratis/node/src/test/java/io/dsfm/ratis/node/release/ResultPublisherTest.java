@@ -79,7 +79,8 @@ final class ResultPublisherTest {
                         0,
                         0,
                         ReleaseLevel.LOCAL,
-                        sender),
+                        sender,
+                        false),
                 false);
     }
 

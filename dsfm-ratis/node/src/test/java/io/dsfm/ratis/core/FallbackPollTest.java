@@ -1,0 +1,181 @@
+package io.dsfm.ratis.core;
+
+import static io.dsfm.ratis.core.FallbackPoll.SKIP_NANOS;
+import static io.dsfm.ratis.core.FallbackPoll.WAIT_NANOS;
+import static io.dsfm.ratis.core.FallbackRuling.ACCEPT;
+import static io.dsfm.ratis.core.FallbackRuling.REJECT;
+import static io.dsfm.ratis.core.FallbackRuling.WAIT;
+import static io.dsfm.ratis.core.FallbackVerdict.ACCEPTED;
+import static io.dsfm.ratis.core.FallbackVerdict.FAILED;
+import static io.dsfm.ratis.core.FallbackVerdict.NOT_YET;
+import static io.dsfm.ratis.core.FallbackVerdict.SUCCEEDED;
+import static io.dsfm.ratis.core.FallbackVerdict.UNKNOWN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.FallbackPoll.Group;
+import io.dsfm.ratis.core.FallbackPoll.Request;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** When node {@code a} accepts a fallback, given the answers of {@code b} and {@code c}. */
+final class FallbackPollTest {
+
+    private static final List<String> VOTERS = List.of("a", "b", "c");
+
+    private final FallbackPoll poll = new FallbackPoll();
+    private final Map<String, Request> inFlight = new HashMap<>();
+    private Group group = new Group("a", VOTERS, "a");
+    private long nowNanos;
+
+    private static Outcome fallback(long position) {
+        return Outcomes.inTerm(1, position, "error", true);
+    }
+
+    private void open(long... positions) {
+        for (long position : positions) {
+            poll.open(fallback(position), nowNanos);
+        }
+    }
+
+    private Request take(String voter) {
+        poll.requests(group, nowNanos).forEach(request -> inFlight.put(request.voter(), request));
+        assertThat(inFlight).containsKey(voter);
+        return inFlight.remove(voter);
+    }
+
+    private void reply(String voter, FallbackVerdict... verdicts) {
+        Request request = take(voter);
+        assertThat(request.questions()).hasSameSizeAs(verdicts);
+        poll.onReply(request, List.of(verdicts), nowNanos);
+    }
+
+    private FallbackRuling rule(long position) {
+        FallbackRuling ruling = poll.rule(fallback(position), true, group, nowNanos);
+        if (ruling == ACCEPT) {
+            poll.retain(position, Long.MAX_VALUE);
+        }
+        return ruling;
+    }
+
+    @Test
+    void theLeaderWaitsForEveryVoterAndOneSuccessRejects() {
+        open(1);
+        reply("b", FAILED);
+        reply("c", NOT_YET);
+        assertThat(rule(1)).isEqualTo(WAIT);
+
+        reply("c", SUCCEEDED);
+
+        assertThat(rule(1)).isEqualTo(REJECT);
+    }
+
+    @Test
+    void theLeaderSkipsAnUnreachableVoterButNeedsAQuorum() {
+        open(1);
+        poll.onFailure(take("b"), nowNanos);
+        poll.onFailure(take("c"), nowNanos);
+        assertThat(rule(1)).isEqualTo(WAIT);
+        assertThat(poll.requests(group, nowNanos)).isEmpty();
+
+        nowNanos += FallbackPoll.RETRY_NANOS;
+        reply("b", UNKNOWN);
+
+        assertThat(rule(1)).isEqualTo(ACCEPT);
+    }
+
+    @Test
+    void aSilentVoterDelaysOneFallbackAndIsAwaitedAgainLater() {
+        open(1);
+        reply("b", FAILED);
+        assertThat(rule(1)).isEqualTo(WAIT);
+        nowNanos += WAIT_NANOS;
+        assertThat(rule(1)).isEqualTo(ACCEPT);
+
+        open(2);
+        reply("b", FAILED);
+        assertThat(rule(2)).isEqualTo(ACCEPT);
+
+        nowNanos += SKIP_NANOS;
+        open(3);
+        reply("b", FAILED);
+        assertThat(rule(3)).isEqualTo(WAIT);
+    }
+
+    @Test
+    void aSkippedVoterIsAwaitedOnceItHasCaughtUp() {
+        open(1);
+        reply("b", FAILED);
+        nowNanos += WAIT_NANOS;
+        assertThat(rule(1)).isEqualTo(ACCEPT);
+        reply("c", FAILED);
+
+        open(2);
+        reply("b", FAILED);
+
+        assertThat(rule(2)).isEqualTo(WAIT);
+    }
+
+    /** Node b cannot report its success at position 2 until this node has decided position 1. */
+    @Test
+    void waitingForOneVoterDoesNotUseUpAnothersTime() {
+        open(1, 2);
+        reply("b", FAILED, NOT_YET);
+        nowNanos += WAIT_NANOS - 1;
+        assertThat(rule(1)).isEqualTo(WAIT);
+        nowNanos += 1;
+        assertThat(rule(1)).isEqualTo(ACCEPT);
+
+        assertThat(rule(2)).isEqualTo(WAIT);
+        reply("b", SUCCEEDED);
+        assertThat(rule(2)).isEqualTo(REJECT);
+    }
+
+    @Test
+    void aFollowerAdoptsTheLeadersDecisionWhateverOthersSay() {
+        group = new Group("a", VOTERS, "b");
+        open(1);
+        reply("c", SUCCEEDED);
+        reply("b", FAILED);
+        nowNanos += SKIP_NANOS;
+        assertThat(rule(1)).isEqualTo(WAIT);
+
+        reply("b", ACCEPTED);
+
+        assertThat(rule(1)).isEqualTo(ACCEPT);
+    }
+
+    @Test
+    void aFollowerWhoseLeaderCannotTellAsksTheOthers() {
+        group = new Group("a", VOTERS, "b");
+        open(1);
+        reply("b", UNKNOWN);
+        poll.onFailure(take("c"), nowNanos);
+        assertThat(rule(1)).isEqualTo(WAIT);
+
+        nowNanos += FallbackPoll.RETRY_NANOS;
+        reply("c", SUCCEEDED);
+
+        assertThat(rule(1)).isEqualTo(REJECT);
+    }
+
+    @Test
+    void anAnswerAboutATruncatedEntryIsIgnored() {
+        open(1);
+        Request stale = take("b");
+        Outcome replacement = Outcomes.inTerm(2, 1, "error", true);
+        poll.open(replacement, nowNanos);
+
+        poll.onReply(stale, List.of(SUCCEEDED), nowNanos);
+
+        assertThat(poll.rule(replacement, true, group, nowNanos)).isEqualTo(WAIT);
+    }
+
+    @Test
+    void aNodeWithoutPeersAcceptsAtOnce() {
+        group = new Group("a", List.of("a"), null);
+
+        assertThat(rule(1)).isEqualTo(ACCEPT);
+    }
+}

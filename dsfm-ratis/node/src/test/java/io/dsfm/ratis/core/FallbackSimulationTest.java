@@ -1,0 +1,141 @@
+package io.dsfm.ratis.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Three nodes with one or two instances each, whose inputs and messages interleave at random. Some inputs fail on every
+ * instance and some on a few. An instance that has wrongly failed behaves at random from then on.
+ */
+final class FallbackSimulationTest {
+
+    private static final List<String> VOTERS = List.of("0", "1", "2");
+    private static final int INPUTS = 12;
+    private static final int STEPS = 1_500;
+
+    @Test
+    void aFallbackIsTheResultExactlyIfNoInstanceSucceeds() {
+        for (int seed = 0; seed < 300; seed++) {
+            new Run(seed).check();
+        }
+    }
+
+    private static final class Run {
+        private final int seed;
+        private final Random random;
+        private final List<Node> nodes;
+        private final List<Runnable> messages = new ArrayList<>();
+        /** By position: whether every instance fails. */
+        private final boolean[] isPoison = new boolean[INPUTS + 1];
+        /** The node whose first instance fails only on poison. */
+        private final int soundNode;
+
+        private String leader = "0";
+
+        Run(int seed) {
+            this.seed = seed;
+            random = new Random(seed);
+            soundNode = random.nextInt(3);
+            nodes = IntStream.range(0, 3).mapToObj(Node::new).toList();
+            for (int position = 1; position <= INPUTS; position++) {
+                isPoison[position] = random.nextInt(3) == 0;
+            }
+        }
+
+        void check() {
+            for (int step = 0; step < STEPS; step++) {
+                if (random.nextInt(100) == 0) {
+                    leader = VOTERS.get(random.nextInt(3));
+                }
+                if (!messages.isEmpty() && random.nextBoolean()) {
+                    messages.remove(random.nextInt(messages.size())).run();
+                } else {
+                    nodes.get(random.nextInt(3)).step();
+                }
+            }
+            for (Node node : nodes) {
+                for (int i = 0; i < node.isWrong.length; i++) {
+                    assertThat(node.arbiter.isTrusted(i)).as("seed=%d", seed).isEqualTo(!node.isWrong[i]);
+                    if (!node.isWrong[i]) {
+                        assertThat(node.arbiter.decidedPosition())
+                                .as("seed=%d", seed)
+                                .isEqualTo(INPUTS);
+                    }
+                }
+            }
+        }
+
+        private final class Node implements ArbiterEffects {
+            private final int id;
+            private final boolean[] isWrong = new boolean[1 + random.nextInt(2)];
+            private final FallbackPoll poll = new FallbackPoll();
+            private final Arbiter arbiter =
+                    new Arbiter(isWrong.length, 2 * INPUTS, ReleasePolicy.EARLIEST, DisputePolicy.HALT, this);
+
+            Node(int id) {
+                this.id = id;
+            }
+
+            void step() {
+                int instance = random.nextInt(isWrong.length);
+                int position = (int) arbiter.offeredPosition(instance) + 1;
+                if (position <= INPUTS && arbiter.isTrusted(instance)) {
+                    boolean hasBug = (id != soundNode || instance > 0) && random.nextInt(INPUTS) == 0;
+                    boolean fails = isWrong[instance] ? random.nextBoolean() : isPoison[position] || hasBug;
+                    isWrong[instance] |= fails && !isPoison[position];
+                    arbiter.offer(instance, Outcomes.inTerm(1, position, fails ? "error" : "done", fails), 0);
+                }
+                arbiter.tick(0, Long.MAX_VALUE);
+                poll.retain(arbiter.decidedPosition(), arbiter.highestPosition());
+                poll.requests(group(), 0).forEach(request -> messages.add(() -> answer(request)));
+            }
+
+            private void answer(FallbackPoll.Request request) {
+                Arbiter asked = nodes.get(VOTERS.indexOf(request.voter())).arbiter;
+                List<FallbackVerdict> verdicts = request.questions().stream()
+                        .map(question -> asked.verdict(question.term(), question.position()))
+                        .toList();
+                messages.add(() -> poll.onReply(request, verdicts, 0));
+            }
+
+            private FallbackPoll.Group group() {
+                return new FallbackPoll.Group(VOTERS.get(id), VOTERS, leader);
+            }
+
+            @Override
+            public void first(Outcome outcome) {
+                assertThat(outcome.isFallback()).as("seed=%d", seed).isEqualTo(isPoison[(int) outcome.position()]);
+            }
+
+            @Override
+            public void onFallback(Outcome fallback) {
+                poll.open(fallback, 0);
+            }
+
+            @Override
+            public FallbackRuling rule(Outcome fallback, boolean isUnanimous) {
+                return poll.rule(fallback, isUnanimous, group(), 0);
+            }
+
+            @Override
+            public void quarantine(int instance, QuarantineReason reason) {
+                assertThat(isWrong[instance]).as("seed=%d", seed).isTrue();
+            }
+
+            @Override
+            public void divergence(Divergence divergence) {
+                throw new AssertionError("divergence: seed=" + seed + ", " + divergence);
+            }
+
+            @Override
+            public void halted(long position) {
+                throw new AssertionError("halted: seed=" + seed);
+            }
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.LedgerMachine.input;
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.replay.Difference;
+import io.dsfm.ratis.replay.ReplayRange;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A bug that all variants share fails one request. An instance without the bug wins, on whichever node it runs. */
+@Tag("slow")
+final class FallbackTest extends ReplayedGroup {
+
+    private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final long FALLBACK = -1;
+
+    private void prepare(String... variants) {
+        group.close();
+        group = new TestGroup(directory, variants);
+    }
+
+    private void lead(String node) {
+        eventually(node + " leads", () -> {
+            String leader = group.awaitLeader();
+            return leader.equals(node)
+                    || group.transfers(leader, node) && group.node(node).isLeaderReady();
+        });
+    }
+
+    private Execution execution(String node) {
+        return group.node(node).parts().execution;
+    }
+
+    private static long count(GroupClient client, String text) throws Exception {
+        return count(client.submit(input(text)));
+    }
+
+    private static long count(CompletableFuture<Result> result) throws Exception {
+        return ByteBuffer.wrap(result.get(30, TimeUnit.SECONDS).reply()).getLong();
+    }
+
+    @Test
+    void ifAllFailOnlyThatRequestFailsEvenWithAFollowerPausedOrGone() throws Exception {
+        group.with(NodeConfig.Release.COVERED).start();
+        List<String> survivors;
+        try (GroupClient client = group.client()) {
+            assertThat(count(client, "fail")).isEqualTo(FALLBACK);
+            assertThat(count(client, "good")).isEqualTo(1);
+            assertThat(group.digestsAt(2))
+                    .hasSize(4)
+                    .containsOnly(group.digestsAt(2).get(0));
+            assertThat(group.node("n3")
+                            .parts()
+                            .metrics
+                            .getGauges()
+                            .get("instance.fallbacks.plain")
+                            .getValue())
+                    .isEqualTo(1L);
+
+            String follower = group.othersThan(group.awaitLeader()).get(0);
+            execution(follower).instances().forEach(Instance::pause);
+            flood(client);
+            group.stop(follower);
+            flood(client);
+            assertThat(count(client, "good")).isEqualTo(2);
+            group.digestsAt(4_003);
+            survivors = NODES.stream().filter(group::isRunning).toList();
+        }
+        NODES.forEach(this::stopIfRunning);
+        group.startAllOf("n1", "n2", "n3");
+
+        try (GroupClient client = group.client()) {
+            assertThat(count(client, "good")).isEqualTo(3);
+        }
+        for (String node : NODES) {
+            eventually(node + " has released everything", () -> released(node) == 4_004);
+            assertThat(execution(node).alarm().quarantines()).isZero();
+        }
+        for (String node : survivors) {
+            assertThat(execution(node).instances().get(0).fallbacks())
+                    .as("replays are not counted")
+                    .isZero();
+        }
+        assertThat(replay("n1", FROM_FIRST, "plain", "other").difference()).isEmpty();
+        assertThat(notes).anyMatch(note -> note.contains("inputs=4001, firstSequence=1") && note.contains("planted"));
+    }
+
+    private void stopIfRunning(String node) {
+        if (group.isRunning(node)) {
+            group.stop(node);
+        }
+    }
+
+    private static void flood(GroupClient client) throws Exception {
+        for (CompletableFuture<Result> result :
+                Stream.generate(() -> client.submit(input("fail"))).limit(2_000).toList()) {
+            assertThat(count(result)).isEqualTo(FALLBACK);
+        }
+    }
+
+    @Test
+    void anInstanceThatFailsFirstOrLastLosesAndIsRebuilt() throws Exception {
+        prepare("plain+broken", "plain+broken", "plain+broken");
+        ProcessOptions small = ProcessOptions.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m");
+        group.configure(config -> config.node().equals("n3")
+                        ? config.withInstances(List.of(
+                                InstanceProfile.of("plain"),
+                                InstanceProfile.of("broken").in(small)))
+                        : config)
+                .start();
+        try (GroupClient client = group.client()) {
+            assertThat(count(client, "fail")).isEqualTo(FALLBACK);
+            group.digestsAt(1);
+            assertThat(execution("n3").instances().get(1).fallbacks()).isEqualTo(1);
+            for (int late = 0; late < 2; late++) {
+                Instance held = execution(group.awaitLeader()).instances().get(late);
+                Instance other = execution(group.awaitLeader()).instances().get(1 - late);
+                long sequence = late + 2;
+                held.pause();
+                CompletableFuture<Result> result = client.submit(input("stumble"));
+                eventually("the other instance is done", () -> other.progress().sequence() == sequence);
+                held.resume();
+
+                assertThat(count(result)).isEqualTo(sequence - 1);
+                for (String node : NODES) {
+                    eventually(
+                            node + " has rebuilt its instance",
+                            () -> execution(node).alarm().quarantines(1) == sequence - 1
+                                    && execution(node).instances().get(1).isTrusted());
+                    assertThat(execution(node).alarm().count()).isZero();
+                }
+            }
+        }
+        assertThat(group.digestsAt(3))
+                .hasSize(6)
+                .containsOnly(group.digestsAt(3).get(0));
+    }
+
+    @Test
+    void aLeaderThatFailsAloneHandsOverAndLosesAgainAfterARestart() throws Exception {
+        prepare("broken", "plain", "other");
+        group.start();
+        lead("n1");
+        try (GroupClient client = group.client()) {
+            assertThat(count(client, "stumble")).isEqualTo(1);
+            assertThat(group.awaitLeaderOtherThan("n1")).isIn("n2", "n3");
+            assertThat(execution("n1").isFit()).isFalse();
+            awaitCheckpoint(1);
+        }
+        group.stop("n1");
+        group.start("n1");
+
+        eventually("n1 fails again", () -> !execution("n1").isFit());
+        assertThat(released("n1")).isZero();
+        assertThat(replay("n2", FROM_FIRST, "broken").difference()).containsInstanceOf(Difference.FromReleased.class);
+        assertThat(replay("n2", FROM_FIRST, "plain", "broken").difference())
+                .get()
+                .isInstanceOfSatisfying(Difference.BetweenVariants.class, between -> {
+                    assertThat(between.what()).isEqualTo(Difference.Aspect.FAILURE);
+                    assertThat(between.second().thrown()).contains("planted");
+                });
+    }
+
+    @Test
+    void theOnlyFollowerThatSucceedsTakesOver() throws Exception {
+        prepare("broken", "broken", "plain");
+        group.start();
+        lead("n1");
+        try (GroupClient client = group.client()) {
+            assertThat(count(client, "stumble")).isEqualTo(1);
+            assertThat(count(client, "fail")).isEqualTo(FALLBACK);
+            assertThat(count(client, "good")).isEqualTo(2);
+        }
+        eventually(
+                "the others are quarantined",
+                () -> !execution("n1").isFit() && !execution("n2").isFit());
+        assertThat(released("n1") + released("n2")).isZero();
+    }
+
+    /** No checkpoint follows the input, and the others restart from snapshots that include it. */
+    @Test
+    void aFallbackLosesToStoredResultsAfterTheWholeGroupHasRestarted() throws Exception {
+        prepare("broken", "plain", "other");
+        group.start();
+        lead("n2");
+        try (GroupClient client = group.client()) {
+            assertThat(count(client, "stumble")).isEqualTo(1);
+            eventually("n1 fails", () -> !execution("n1").isFit());
+            group.stop("n1");
+        }
+        for (String node : List.of("n2", "n3")) {
+            takeSnapshot(node);
+        }
+        NODES.forEach(this::stopIfRunning);
+        group.startAllOf("n2", "n3");
+        group.awaitLeader();
+        group.start("n1");
+
+        eventually("n1 fails again", () -> !execution("n1").isFit());
+        assertThat(released("n1")).isZero();
+        replay("n1", new ReplayRange(ReplayRange.OLDEST, 1, 100), "broken");
+        assertThat(notes).anyMatch(note -> note.contains("no checkpoint confirms"));
+    }
+}
