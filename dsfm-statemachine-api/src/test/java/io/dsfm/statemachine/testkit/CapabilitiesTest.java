@@ -45,7 +45,9 @@ class CapabilitiesTest {
 
         @Override
         public long digest() {
-            assertThat(closes).isZero();
+            if (closes > 0) {
+                throw new IllegalStateException("used after close");
+            }
             return super.digest();
         }
 
