@@ -182,6 +182,11 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-service-disk</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-ratis</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -804,6 +809,16 @@
                             <executions>
                                 <execution>
                                     <id>default-test</id>
+                                    <phase>none</phase>
+                                </execution>
+                            </executions>
+                        </plugin>
+                        <plugin>
+                            <groupId>io.github.ascopes</groupId>
+                            <artifactId>protobuf-maven-plugin</artifactId>
+                            <executions>
+                                <execution>
+                                    <id>generate-test-protobuf</id>
                                     <phase>none</phase>
                                 </execution>
                             </executions>

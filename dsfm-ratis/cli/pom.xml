@@ -18,6 +18,8 @@
     <properties>
         <java.module.name>io.dsfm.cli</java.module.name>
         <test.forks>3</test.forks>
+        <!-- What `dsfm new` copies into the Maven repository of a project. -->
+        <bundled.artifacts>${project.build.outputDirectory}/io/dsfm/ratis/template/artifacts</bundled.artifacts>
     </properties>
 
     <dependencies>
@@ -62,6 +64,23 @@
             <artifactId>dsfm-node-unshaded</artifactId>
             <type>test-jar</type>
             <scope>test</scope>
+        </dependency>
+        <!-- Bundled as resources, for new projects. These two entries make Maven build them first. -->
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-service</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-service-disk</artifactId>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>org.rocksdb</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>io.kubernetes</groupId>
@@ -113,6 +132,67 @@
             </testResource>
         </testResources>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-resources-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>bundle-poms</id>
+                        <phase>process-resources</phase>
+                        <goals>
+                            <goal>copy-resources</goal>
+                        </goals>
+                        <configuration>
+                            <outputDirectory>${bundled.artifacts}</outputDirectory>
+                            <resources>
+                                <resource>
+                                    <directory>../..</directory>
+                                    <includes>
+                                        <include>pom.xml</include>
+                                        <include>dsfm-ratis/client/pom.xml</include>
+                                        <include>dsfm-ratis/service/pom.xml</include>
+                                        <include>dsfm-ratis/service-disk/pom.xml</include>
+                                        <include>dsfm-ratis/shaded/pom.xml</include>
+                                        <include>dsfm-ratis/shaded/client/pom.xml</include>
+                                    </includes>
+                                </resource>
+                            </resources>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-dependency-plugin</artifactId>
+                <executions>
+                    <!-- Not earlier, because `mvn test` builds no jars. -->
+                    <execution>
+                        <id>bundle-service-jars</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy</goal>
+                        </goals>
+                        <configuration>
+                            <artifactItems>
+                                <artifactItem>
+                                    <groupId>io.dsfm</groupId>
+                                    <artifactId>dsfm-service</artifactId>
+                                    <version>${project.version}</version>
+                                    <overWrite>true</overWrite>
+                                </artifactItem>
+                                <artifactItem>
+                                    <groupId>io.dsfm</groupId>
+                                    <artifactId>dsfm-service-disk</artifactId>
+                                    <version>${project.version}</version>
+                                    <overWrite>true</overWrite>
+                                </artifactItem>
+                            </artifactItems>
+                            <outputDirectory>${bundled.artifacts}</outputDirectory>
+                            <stripVersion>true</stripVersion>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>exec-maven-plugin</artifactId>

@@ -193,7 +193,8 @@
                                 <artifact>*:*</artifact>
                                 <excludes>
                                     <exclude>module-info.class</exclude>
-                                    <exclude>**/*.proto</exclude>
+                                    <!-- All but those of the project template. -->
+                                    <exclude>%regex[(?!io/dsfm/ratis/template/).*[.]proto]</exclude>
                                     <exclude>META-INF/DEPENDENCIES</exclude>
                                     <exclude>META-INF/INDEX.LIST</exclude>
                                     <exclude>META-INF/MANIFEST.MF</exclude>

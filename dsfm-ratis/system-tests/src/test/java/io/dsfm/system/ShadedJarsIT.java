@@ -170,6 +170,18 @@ final class ShadedJarsIT {
     }
 
     @Test
+    void theCommandLineCreatesAServiceWithTheShadedClient() throws Exception {
+        workspace.java("-cp", path(api, client, node, cli), "io.dsfm.ratis.cli.Dsfm", "new", "a", "--sample", "ledger");
+
+        Path project = workspace.directory().resolve("a");
+        assertThat(project.resolve("src/main/proto/ledger.proto")).content().contains("service Ledger");
+        assertThat(project.resolve("pom.xml")).content().contains("<artifactId>dsfm-client<");
+        for (String artifact : List.of("service", "service-disk", "client", "shaded-parent", "parent")) {
+            assertThat(project.resolve("repository/io/dsfm/dsfm-" + artifact)).isNotEmptyDirectory();
+        }
+    }
+
+    @Test
     void aProgramEmbedsANodeAndRunsALocalCluster() throws Exception {
         String own = path(older("protobuf-java"), older("slf4j-api"), older("slf4j-simple"));
         String dsfm = path(api, client, node, cli);

@@ -24,7 +24,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "new",
         description = {
-            "Creates a project for your own state machine.",
+            "Creates a project for your own service or state machine.",
             "The project has a Maven build, sample code with a test, configurations for three local nodes, and a launcher. See docs/start/tutorial.md."
         })
 final class NewCommand extends DsfmCommand {
@@ -43,7 +43,7 @@ final class NewCommand extends DsfmCommand {
             converter = SampleConverter.class,
             defaultValue = "counter",
             description =
-                    "The sample to start from: 'counter', or 'key-value', which uses timers to expire keys (default: ${DEFAULT-VALUE}).")
+                    "The sample to start from: 'ledger', a service with Protobuf handlers and tables; or 'counter' or 'key-value', which use the low-level state machine API (default: ${DEFAULT-VALUE}).")
     private Sample sample;
 
     @Option(
@@ -126,8 +126,8 @@ final class NewCommand extends DsfmCommand {
             return Arrays.stream(Sample.values())
                     .filter(sample -> sample.folder().equals(value))
                     .findFirst()
-                    .orElseThrow(
-                            () -> new TypeConversionException("found '" + value + "'; accepted: counter, key-value"));
+                    .orElseThrow(() ->
+                            new TypeConversionException("found '" + value + "'; accepted: counter, key-value, ledger"));
         }
     }
 }

@@ -7,7 +7,9 @@ public enum Sample {
     /** A counter: the smallest useful state machine. */
     COUNTER("counter", "com.example.counter", "long,big", "add 5", "value"),
     /** A key-value store with expiry, which demonstrates snapshots, timers and limits. */
-    KEY_VALUE("key-value", "com.example.keyvalue", "tree,hash", "put color blue", "color");
+    KEY_VALUE("key-value", "com.example.keyvalue", "tree,hash", "put color blue", "color"),
+    /** A ledger: a service with Protobuf handlers and managed tables. Its README has its own example commands. */
+    LEDGER("ledger", "com.example.ledger", "heap", "", "");
 
     private final String folder;
     private final String packageName;
@@ -28,6 +30,11 @@ public enum Sample {
     /** Returns the sample's name, which is also its resource directory. */
     public String folder() {
         return folder;
+    }
+
+    /** Whether the sample uses the service library instead of implementing the state machine API itself. */
+    boolean isService() {
+        return this == LEDGER;
     }
 
     String packageName() {

@@ -1,10 +1,7 @@
 package io.dsfm.ratis.template;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dsfm.ratis.config.Directories;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +25,13 @@ public record SampleFolder(Sample sample, String application, String packageName
 
     private static final String INDEX = "files.txt";
 
-    /** The key of the API version in versions.properties. */
+    /** The key of DSFM's version in versions.properties. */
     private static final String VERSION = "version";
 
     private static final List<String> COMMON = List.of("pom.xml", "README.md", "dsfm", "gitignore");
+
+    /** The common files of which a service has its own version. */
+    private static final List<String> OF_SERVICE = List.of("pom.xml", "README.md");
 
     /** Returns the sample's own Java package, which is the default for a new project. */
     public static String packageNameOf(Sample sample) {
@@ -39,13 +39,14 @@ public record SampleFolder(Sample sample, String application, String packageName
     }
 
     /**
-     * Writes the project, including a Maven repository with the API.
+     * Writes the project, including a Maven repository with the DSFM artifacts that it needs.
      *
      * @param folder the project directory; created if missing
      * @throws java.nio.file.FileAlreadyExistsException if a file already exists
      */
     public void write(Path folder) throws IOException {
-        for (Map.Entry<String, String> file : files().entrySet()) {
+        ProjectRepository repository = repository();
+        for (Map.Entry<String, String> file : files(repository).entrySet()) {
             Path path = folder.resolve(file.getKey());
             Directories.create(path.toAbsolutePath().getParent());
             Files.writeString(path, file.getValue(), StandardOpenOption.CREATE_NEW);
@@ -54,36 +55,44 @@ public record SampleFolder(Sample sample, String application, String packageName
                 throw new IOException("a file cannot be made executable: file=" + path);
             }
         }
-        ApiRepository.write(folder.resolve("repository"), versions().getProperty(VERSION));
+        repository.write(folder.resolve("repository"));
     }
 
     /** Returns the content of each file by its relative path. */
     public Map<String, String> files() throws IOException {
+        return files(repository());
+    }
+
+    private Map<String, String> files(ProjectRepository repository) throws IOException {
         Properties versions = versions();
+        versions.setProperty(VERSION, repository.version());
         Map<String, String> files = new LinkedHashMap<>();
         for (String name : COMMON) {
             String path = name.equals("gitignore") ? ".gitignore" : name;
-            files.put(path, fill(resource("common/" + name), versions));
+            String folder = sample.isService() && OF_SERVICE.contains(name) ? sample.folder() : "common";
+            files.put(path, fill(OwnArtifacts.text(folder + "/" + name), versions));
         }
         List<String> variants = sample.variants();
-        String node = fill(resource("common/node.yaml"), versions);
+        String node = fill(OwnArtifacts.text("common/node.yaml"), versions);
         files.put("n1.yaml", node(node, "n1", String.join(", ", variants)));
-        files.put("n2.yaml", node(node, "n2", variants.get(1)));
+        files.put("n2.yaml", node(node, "n2", variants.get(variants.size() - 1)));
         files.put("n3.yaml", node(node, "n3", variants.get(0)));
         String sourcePath = sample.packageName().replace('.', '/');
-        for (String path : resource(sample.folder() + "/" + INDEX).lines().toList()) {
-            String text = fill(resource(sample.folder() + "/" + path), versions);
-            files.put(
-                    path.replace(sourcePath, packageName.replace('.', '/')),
-                    text.replace(sample.packageName(), packageName));
+        for (String path :
+                OwnArtifacts.text(sample.folder() + "/" + INDEX).lines().toList()) {
+            String text = OwnArtifacts.text(sample.folder() + "/" + path).replace(sample.packageName(), packageName);
+            files.put(path.replace(sourcePath, packageName.replace('.', '/')), fill(text, versions));
         }
         return files;
     }
 
+    private ProjectRepository repository() throws IOException {
+        return new ProjectRepository(sample, versions().getProperty(VERSION));
+    }
+
     private static Properties versions() throws IOException {
         Properties versions = new Properties();
-        versions.load(new StringReader(resource("versions.properties")));
-        versions.setProperty(VERSION, ApiRepository.version(versions.getProperty(VERSION)));
+        versions.load(new StringReader(OwnArtifacts.text("versions.properties")));
         return versions;
     }
 
@@ -94,6 +103,9 @@ public record SampleFolder(Sample sample, String application, String packageName
     private String fill(String text, Properties versions) {
         String filled = text.replace("@application@", application)
                 .replace("@package@", packageName)
+                .replace("@proto-package@", packageName.replaceAll("[^A-Za-z0-9_.]", "_"))
+                .replace("@client@", ProjectRepository.client())
+                .replace("@differing-keys@", sample.variants().size() > 1 ? "`node`, `variants`" : "`node`")
                 .replace("@home@", home)
                 .replace("@quoted-home@", quoted(home))
                 .replace("@input@", sample.input())
@@ -108,14 +120,5 @@ public record SampleFolder(Sample sample, String application, String packageName
     /** Quotes a path for a POSIX shell. */
     public static String quoted(String path) {
         return "'" + path.replace("'", "'\\''") + "'";
-    }
-
-    private static String resource(String path) throws IOException {
-        try (InputStream in = SampleFolder.class.getResourceAsStream(path)) {
-            if (in == null) {
-                throw new IOException("a template file is missing from the jar: resource=" + path);
-            }
-            return new String(in.readAllBytes(), UTF_8);
-        }
     }
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class FirstStateMachineIT {
 
     private static final Path TUTORIAL = Path.of("../../docs/start/tutorial.md");
+    private static final Path COUNTER = Path.of("../../docs/guides/state-machine.md");
     private static final Path SECOND_VARIANT = Path.of("../../docs/guides/second-variant.md");
     private static final Path TIMERS = Path.of("../../docs/guides/timers.md");
     /** Two nodes begin a group without the third, which a reader does not overtake, and a script may. */
@@ -46,7 +47,7 @@ final class FirstStateMachineIT {
     @Test
     void listingsAreTheFilesThatAreWritten() throws Exception {
         List<Tutorial.Source> listings = new ArrayList<>();
-        for (Path page : List.of(TUTORIAL, SECOND_VARIANT, TIMERS)) {
+        for (Path page : List.of(TUTORIAL, COUNTER, SECOND_VARIANT, TIMERS)) {
             listings.addAll(Tutorial.read(page).sources());
         }
         listings.removeIf(listing -> listing.path().equals("n1.yaml")); // an edit that the reader makes
@@ -62,8 +63,18 @@ final class FirstStateMachineIT {
         }
     }
 
+    @Test
+    void readmeShowsTheLedgersCode() throws Exception {
+        String readme = Files.readString(Path.of("../../README.md"));
+        int start = readme.indexOf("```java\n") + "```java\n".length();
+        String listing = readme.substring(start, readme.indexOf("```", start));
+
+        assertThat(files(Sample.LEDGER).get("src/main/java/com/example/ledger/Ledger.java"))
+                .contains(listing.split(" +\\.\\.\\.\n", -1));
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = "LEDGER", mode = EnumSource.Mode.EXCLUDE) // the tutorial builds the ledger with Maven
     @Timeout(300)
     void sampleCompilesWithoutWarningAndPassesItsOwnTests(Sample sample) throws Exception {
         new SampleFolder(sample, "app", SampleFolder.packageNameOf(sample), "").write(directory);
@@ -98,18 +109,28 @@ final class FirstStateMachineIT {
 
     @Test
     @Timeout(540)
-    void tutorialAndSecondVariantGuidePrintWhatTheySay() throws Exception {
-        run(TUTORIAL, SECOND_VARIANT);
+    void tutorialPrintsWhatItSays() throws Exception {
+        run(Terminal.withMaven(directory), TUTORIAL);
+
+        assertThat(directory.resolve("ledger/target/surefire-reports/com.example.ledger.LedgerTest.txt"))
+                .content()
+                .contains("Tests run: 2, Failures: 0, Errors: 0");
+    }
+
+    @Test
+    @Timeout(540)
+    void counterAndSecondVariantGuidesPrintWhatTheySay() throws Exception {
+        run(new Terminal(directory), COUNTER, SECOND_VARIANT);
     }
 
     @Test
     @Timeout(540)
     void timersGuidePrintsWhatItSays() throws Exception {
-        run(TIMERS);
+        run(new Terminal(directory), TIMERS);
     }
 
     /** Runs the commands of the pages in one terminal session. */
-    private void run(Path... pages) throws Exception {
+    private static void run(Terminal terminal, Path... pages) throws Exception {
         List<Command> listed = new ArrayList<>();
         for (Path page : pages) {
             listed.addAll(Tutorial.read(page).commands());
@@ -123,7 +144,7 @@ final class FirstStateMachineIT {
             commands.add(command);
         }
 
-        try (Terminal terminal = new Terminal(directory)) {
+        try (terminal) {
             terminal.run(commands);
         }
     }

@@ -31,6 +31,8 @@ final class LauncherTest {
     private static final List<String> MODULES = List.of(
             "dsfm-statemachine-api",
             "dsfm-ratis/client",
+            "dsfm-ratis/service",
+            "dsfm-ratis/service-disk",
             "dsfm-ratis/node",
             "dsfm-ratis/cli",
             "dsfm-ratis/bench",

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +36,8 @@ final class NewCommandTest {
         assertThat(run.exitCode()).as(run.err()).isZero();
         assertThat(run.out()).contains("the application 'my-app'").contains("mvn -q package");
         for (Path file : files(folder)) {
-            if (file.toString().endsWith(".jar")) {
+            if (file.toString().endsWith(".jar")
+                    || (sample == Sample.LEDGER && file.toString().endsWith(".pom"))) {
                 continue;
             }
             String text = Files.readString(file);
@@ -43,7 +45,7 @@ final class NewCommandTest {
                     .as(file.toString())
                     .doesNotContainPattern("@[a-z-]+@")
                     .doesNotContain("com.example");
-            assertThat(text.replace("${dsfm.version}", ""))
+            assertThat(text.replace("${dsfm.version}", "").replace("${protobuf.version}", ""))
                     .as("versions that the build fills in: %s", file)
                     .doesNotContain(".version}");
         }
@@ -59,6 +61,50 @@ final class NewCommandTest {
             assertThat(config.node()).isEqualTo(node);
             assertThat(config.application()).isEqualTo("my-app");
             assertThat(config.dataDirectory()).isEqualTo(folder.resolve("data/" + node));
+        }
+    }
+
+    @Test
+    void theLedgerHasOneVariantOneTestAndAtMost120Lines() throws Exception {
+        Map<String, String> files = new SampleFolder(Sample.LEDGER, "ledger", "org.acme", "").files();
+
+        assertThat(files.keySet())
+                .filteredOn(name -> name.startsWith("src/test/"))
+                .hasSize(1);
+        assertThat(List.of("n1.yaml", "n2.yaml", "n3.yaml"))
+                .allSatisfy(name -> assertThat(files.get(name)).contains("variants: [heap]"));
+        assertThat(files.entrySet().stream()
+                        .filter(file -> file.getKey().matches("src/main/.*\\.(java|proto)"))
+                        .flatMap(file -> file.getValue().lines()))
+                .hasSizeBetween(60, 120);
+    }
+
+    @Test
+    void theLedgersProtoFollowsThePackageAsFarAsProtocAllows() throws Exception {
+        Map<String, String> files =
+                new SampleFolder(Sample.LEDGER, "1-bank", "com.example.ledger.caf\u00e9", "").files();
+
+        assertThat(files.get("src/main/proto/ledger.proto"))
+                .contains("\npackage com.example.ledger.caf_;", "java_package = \"com.example.ledger.caf\u00e9\";");
+        assertThat(files.get("src/main/java/com/example/ledger/caf\u00e9/Ledger.java"))
+                .contains("application = \"1-bank\"");
+    }
+
+    @Test
+    void theLedgersRepositoryHasEveryArtifactUnderTheVersionThatItsPomNames() throws Exception {
+        new SampleFolder(Sample.LEDGER, "ledger", "org.acme", "").write(directory);
+        String version =
+                Files.readString(directory.resolve("pom.xml")).replaceAll("(?s).*<dsfm.version>(.*?)<.*", "$1");
+
+        for (String artifact : List.of("statemachine-api", "service", "service-disk", "client-unshaded", "parent")) {
+            Path folder =
+                    directory.resolve("repository/io/dsfm/dsfm-" + artifact).resolve(version);
+            String name = "dsfm-" + artifact + "-" + version;
+            assertThat(folder.resolve(name + ".pom"))
+                    .content()
+                    .contains("<artifactId>dsfm-" + artifact + "<", "<version>" + version + "<")
+                    .doesNotContain("-SNAPSHOT<");
+            assertThat(Files.exists(folder.resolve(name + ".jar"))).isEqualTo(!artifact.equals("parent"));
         }
     }
 
@@ -127,14 +173,14 @@ final class NewCommandTest {
 
         CommandRun application = CommandRun.of("new", folder);
         CommandRun javaPackage = CommandRun.of("new", folder, "--application", "a", "--package", "org.new");
-        CommandRun sample = CommandRun.of("new", folder, "--application", "a", "--sample", "ledger");
+        CommandRun sample = CommandRun.of("new", folder, "--application", "a", "--sample", "bank");
 
         assertThat(application.exitCode()).isEqualTo(2);
         assertThat(application.err()).contains("found 'my app'").contains("--application");
         assertThat(javaPackage.exitCode()).isEqualTo(2);
         assertThat(javaPackage.err()).contains("found 'org.new'");
         assertThat(sample.exitCode()).isEqualTo(2);
-        assertThat(sample.err()).contains("found 'ledger'; accepted: counter, key-value");
+        assertThat(sample.err()).contains("found 'bank'; accepted: counter, key-value, ledger");
         assertThat(directory).isEmptyDirectory();
     }
 

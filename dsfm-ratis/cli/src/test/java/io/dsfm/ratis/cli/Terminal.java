@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * Types a document's commands, as a reader would, and checks what they print.
  *
  * <p>Nodes do not warm up here: they start sooner, and nobody waits for the first takeover. Maven is a script that uses the
- * JDK's own tools, so that nothing is installed into anybody's repository.
+ * JDK's own tools, which is faster, unless the session is {@linkplain #withMaven about the build}.
  */
 final class Terminal implements AutoCloseable {
 
@@ -41,12 +41,23 @@ final class Terminal implements AutoCloseable {
     private static final Pattern FIXED_PORT = Pattern.compile("127\\.0\\.0\\.1:([7-9]10[1-3])");
 
     private final Path directory;
+    private final boolean hasMaven;
 
     /**
      * @param directory an empty folder; the commands begin in one of DSFM in it
      */
     Terminal(Path directory) {
+        this(directory, false);
+    }
+
+    private Terminal(Path directory, boolean hasMaven) {
         this.directory = directory;
+        this.hasMaven = hasMaven;
+    }
+
+    /** Returns a terminal with the Maven that is on the path. */
+    static Terminal withMaven(Path directory) {
+        return new Terminal(directory, true);
     }
 
     /** Runs all commands in one session. */
@@ -78,7 +89,7 @@ final class Terminal implements AutoCloseable {
             String said = section.group(2) + "--- " + Files.readString(complained) + logs();
             assertThat(section.group(3))
                     .as("exit code of %s: %s", command.line(), said)
-                    .isEqualTo("0");
+                    .isEqualTo(command.fails() ? "1" : "0");
             assertThat(command.isPrinted(section.group(2)))
                     .as("%s: %s", command, said)
                     .isTrue();
@@ -151,7 +162,13 @@ final class Terminal implements AutoCloseable {
     /** Every command between marks, with ports that are free in the place of those that the sample has, and cold nodes. */
     private String session(List<Command> commands) throws IOException {
         StringBuilder script = new StringBuilder();
-        script.append("export PATH='").append(directory.resolve("tools")).append("':$PATH\n");
+        if (hasMaven) {
+            // Some versions print a color reset even when they are quiet.
+            script.append("mvn() { command mvn -B \"$@\" | sed $'s/\\e\\[0*m//g'; return ${PIPESTATUS[0]}; }\n");
+            script.append("export MAVEN_OPTS=\"${MAVEN_OPTS:-} -XX:+UseSerialGC " + CHEAP + "\"\n");
+        } else {
+            script.append("export PATH='").append(directory.resolve("tools")).append("':$PATH\n");
+        }
         script.append("export JAVA_HOME='")
                 .append(System.getProperty("java.home"))
                 .append("'\n");
@@ -164,6 +181,9 @@ final class Terminal implements AutoCloseable {
             String line = commands.get(i).line();
             script.append("echo '<<<").append(i).append("'\n");
             script.append(line.replace("./dsfm node ", "./dsfm node --no-warm-up "));
+            if (line.startsWith("export DSFM_NODES=")) {
+                script.append("; DSFM_NODES=$(tr , '\\n' <<<$DSFM_NODES | sed " + ports + "| paste -sd, -)");
+            }
             script.append("\necho \">>>").append(i).append(":$?\"\n");
             Matcher made = Pattern.compile("\\./dsfm new (\\S+).*").matcher(line);
             if (made.matches()) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.template.SampleFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,8 @@ import java.util.regex.Pattern;
 
 /**
  * The blocks of a document: sources, each under a line that ends with the file's path in backquotes and a colon; and
- * sessions on a terminal, where lines that start with {@code $} are commands and those below are what they print.
+ * sessions on a terminal, where lines that start with {@code $} are commands and those below are what they print. A source
+ * under a line that starts with "Add" or "Append" is an edit for the reader to make, and becomes a command.
  *
  * @param sources in order
  * @param commands in order
@@ -19,6 +21,7 @@ record Tutorial(List<Source> sources, List<Command> commands) {
 
     private static final Pattern BLOCK = Pattern.compile("(?m)(.*)\\n\\n?```(\\w+)\\n((?:(?!```).*\\n)*)```");
     private static final Pattern PATH = Pattern.compile("`([^`]+)`[^`]*:$");
+    private static final Pattern EDIT = Pattern.compile("(Add|Append) .* (?:service in|class in|to) `src/[^`]+`:");
 
     /**
      * A part of a file or all of it.
@@ -34,6 +37,11 @@ record Tutorial(List<Source> sources, List<Command> commands) {
      * @param output the lines that it prints, where {@code ...} stands for anything
      */
     record Command(String line, List<String> output) {
+
+        /** Whether the document shows the command as a failing build. */
+        boolean fails() {
+            return output.stream().anyMatch(printed -> printed.contains("[ERROR]"));
+        }
 
         boolean isPrinted(String printed) {
             StringBuilder pattern = new StringBuilder();
@@ -59,11 +67,28 @@ record Tutorial(List<Source> sources, List<Command> commands) {
                     if (!path.find()) {
                         throw new IllegalArgumentException("a block without a path: above=" + block.group(1));
                     }
-                    sources.add(new Source(path.group(1), block.group(3)));
+                    Source source = new Source(path.group(1), block.group(3));
+                    Matcher edit = EDIT.matcher(block.group(1));
+                    if (edit.matches()) {
+                        commands.add(edit(source, edit.group(1).equals("Append")));
+                    } else {
+                        sources.add(source);
+                    }
                 }
             }
         }
         return new Tutorial(sources, commands);
+    }
+
+    /** Appends the text, or inserts it at the end of the file's first top-level block. */
+    private static Command edit(Source source, boolean isAppended) {
+        String text = SampleFolder.quoted(source.text());
+        return new Command(
+                isAppended
+                        ? "printf %%s %s >>%s".formatted(text, source.path())
+                        : "old=$(<%2$s) && printf '%%s\\n%%s}%%s\\n' \"${old%%%%$'\\n'\\}*}\" %1$s \"${old#*$'\\n'\\}}\" >%2$s"
+                                .formatted(text, source.path()),
+                List.of());
     }
 
     private static void addCommands(String session, List<Command> commands) {

@@ -60,6 +60,19 @@ final class ArchiveIT {
     }
 
     @Test
+    void aNewServiceHasItsLibrariesWithIt() throws Exception {
+        Run made = run(elsewhere, home + "/bin/dsfm", "new", "service", "--sample", "ledger");
+
+        assertThat(made.exitCode()).as(made.output()).isZero();
+        try (Stream<Path> files = Files.walk(elsewhere.resolve("service/repository"))) {
+            assertThat(files.filter(file -> file.toString().endsWith(".jar")))
+                    .extracting(jar -> jar.getParent().getParent().getFileName().toString())
+                    .containsExactlyInAnyOrder(
+                            "dsfm-statemachine-api", "dsfm-service", "dsfm-service-disk", "dsfm-client-unshaded");
+        }
+    }
+
+    @Test
     void noLibraryBringsAConfigurationOfTheLogThatWouldReplaceTheUsers() throws Exception {
         try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
             for (Path jar :

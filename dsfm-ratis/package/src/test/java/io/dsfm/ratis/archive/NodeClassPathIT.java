@@ -30,6 +30,7 @@ final class NodeClassPathIT {
         List<String> lab = entries(lib.resolve("lab"));
 
         assertThat(node).contains("io/dsfm/ratis/node/DsfmNode.class");
+        assertThat(node).as("a service brings its own copy").noneMatch(name -> name.startsWith("io/dsfm/service/"));
         for (String prefix : LAB) {
             assertThat(node.stream().filter(name -> name.startsWith(prefix))).isEmpty();
             assertThat(lab.stream().filter(name -> name.startsWith(prefix)))

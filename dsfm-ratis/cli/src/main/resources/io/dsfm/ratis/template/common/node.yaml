@@ -1,4 +1,4 @@
-# Node @node@ of a three-node group on this machine. The three files differ in `node`, `variants` and `data-directory`.
+# Node @node@ of a three-node group on this machine. The three files differ in @differing-keys@ and `data-directory`.
 group: @application@
 node: @node@
 data-directory: data/@node@

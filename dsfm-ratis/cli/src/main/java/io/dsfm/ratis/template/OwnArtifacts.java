@@ -1,0 +1,81 @@
+package io.dsfm.ratis.template;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.JarOutputStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+
+/**
+ * Reads the jars and POMs of this build of DSFM. The build copies the POMs and the service jars into this package as
+ * resources, so every form of the command line has them, and no node can load classes from them.
+ *
+ * <p>Threading: stateless.
+ */
+final class OwnArtifacts {
+
+    private OwnArtifacts() {}
+
+    /** Whether this program runs from the shaded jars. */
+    static boolean isShaded() {
+        return OwnArtifacts.class.getResource("/io/dsfm/shaded/log/ProgramLog.class") != null;
+    }
+
+    /** Returns the POM of a module, given its directory with a trailing slash, or the empty string for the root. */
+    static String pom(String module) throws IOException {
+        return text("artifacts/" + module + "pom.xml");
+    }
+
+    /** Returns a resource of this package. */
+    static String text(String path) throws IOException {
+        try (InputStream in = OwnArtifacts.class.getResourceAsStream(path)) {
+            if (in == null) {
+                throw new IOException("a template file is missing from the jar: resource=" + path);
+            }
+            return new String(in.readAllBytes(), UTF_8);
+        }
+    }
+
+    /** Returns a jar that the build has bundled. Before packaging, as in DSFM's own tests, it is on the class path. */
+    static byte[] bundledJar(String artifact, String classFile) throws IOException {
+        try (InputStream in = OwnArtifacts.class.getResourceAsStream("artifacts/" + artifact + ".jar")) {
+            return in == null ? loadedJar(classFile) : in.readAllBytes();
+        }
+    }
+
+    /** Returns the jar on the class path that holds the class file. A class directory is packed into a jar. */
+    static byte[] loadedJar(String classFile) throws IOException {
+        URL url = OwnArtifacts.class.getResource("/" + classFile);
+        if (url == null) {
+            throw new IOException("a DSFM jar is missing from the class path: class=" + classFile);
+        }
+        String root = url.toString().substring(0, url.toString().length() - classFile.length());
+        if (root.startsWith("jar:")) {
+            return Files.readAllBytes(Path.of(URI.create(root.substring("jar:".length(), root.lastIndexOf("!/")))));
+        }
+        return pack(Path.of(URI.create(root)));
+    }
+
+    private static byte[] pack(Path classes) throws IOException {
+        ByteArrayOutputStream jar = new ByteArrayOutputStream();
+        try (JarOutputStream entries = new JarOutputStream(jar);
+                Stream<Path> files = Files.walk(classes)) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                ZipEntry entry =
+                        new ZipEntry(classes.relativize(file).toString().replace('\\', '/'));
+                entry.setTime(0); // equal classes give equal jars
+                entries.putNextEntry(entry);
+                Files.copy(file, entries);
+                entries.closeEntry();
+            }
+        }
+        return jar.toByteArray();
+    }
+}

@@ -1,0 +1,105 @@
+package io.dsfm.ratis.template;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.zip.CRC32;
+
+/**
+ * The Maven repository of a new project. It holds the DSFM artifacts that the project needs, so that the project builds
+ * anywhere without them being published.
+ *
+ * <p>Threading: immutable.
+ */
+final class ProjectRepository {
+
+    private static final String API = "dsfm-statemachine-api";
+
+    private static final String API_POM = """
+            <?xml version="1.0" encoding="UTF-8"?>
+            <project xmlns="http://maven.apache.org/POM/4.0.0">
+                <modelVersion>4.0.0</modelVersion>
+                <groupId>io.dsfm</groupId>
+                <artifactId>%s</artifactId>
+                <version>%s</version>
+            </project>
+            """;
+
+    private final String ownVersion;
+    /** By artifact id. */
+    private final Map<String, String> poms = new LinkedHashMap<>();
+    /** By artifact id. A parent POM has no jar. */
+    private final Map<String, byte[]> jars = new LinkedHashMap<>();
+
+    /**
+     * Collects the artifacts.
+     *
+     * @param ownVersion the version of this program
+     */
+    ProjectRepository(Sample sample, String ownVersion) throws IOException {
+        this.ownVersion = ownVersion;
+        poms.put(API, API_POM.formatted(API, ownVersion));
+        jars.put(API, OwnArtifacts.loadedJar("io/dsfm/statemachine/StateMachine.class"));
+        if (sample.isService()) {
+            poms.put("dsfm-parent", OwnArtifacts.pom(""));
+            addBundled("dsfm-service", "dsfm-ratis/service/", "io/dsfm/service/Rejection.class");
+            addBundled("dsfm-service-disk", "dsfm-ratis/service-disk/", "io/dsfm/service/disk/DiskEngine.class");
+            addClient();
+        }
+    }
+
+    private void addBundled(String artifact, String module, String classFile) throws IOException {
+        poms.put(artifact, OwnArtifacts.pom(module));
+        jars.put(artifact, OwnArtifacts.bundledJar(artifact, classFile));
+    }
+
+    private void addClient() throws IOException {
+        if (OwnArtifacts.isShaded()) {
+            poms.put("dsfm-shaded-parent", OwnArtifacts.pom("dsfm-ratis/shaded/"));
+        }
+        poms.put(
+                client(),
+                OwnArtifacts.pom(OwnArtifacts.isShaded() ? "dsfm-ratis/shaded/client/" : "dsfm-ratis/client/"));
+        jars.put(client(), OwnArtifacts.loadedJar("io/dsfm/ratis/client/GroupClient.class"));
+    }
+
+    /** Returns the artifact id of the client that this program runs with, which is the only one that it can copy. */
+    static String client() {
+        return OwnArtifacts.isShaded() ? "dsfm-client" : "dsfm-client-unshaded";
+    }
+
+    /**
+     * Returns the version to publish the artifacts under. A snapshot version gets a checksum suffix, because Maven caches
+     * artifacts and would otherwise use outdated ones for later projects.
+     */
+    String version() {
+        if (!ownVersion.endsWith("-SNAPSHOT")) {
+            return ownVersion;
+        }
+        CRC32 checksum = new CRC32();
+        poms.values().forEach(pom -> checksum.update(pom.getBytes(UTF_8)));
+        jars.values().forEach(checksum::update);
+        return ownVersion + "-" + HexFormat.of().toHexDigits((int) checksum.getValue());
+    }
+
+    void write(Path repository) throws IOException {
+        String version = version();
+        for (Map.Entry<String, String> pom : poms.entrySet()) {
+            String artifact = pom.getKey();
+            Path directory = Files.createDirectories(
+                    repository.resolve("io/dsfm").resolve(artifact).resolve(version));
+            // The first version in a POM is its parent's, or else its own.
+            String text = pom.getValue().replaceFirst("<version>[^<]*</version>", "<version>" + version + "</version>");
+            Files.writeString(directory.resolve(artifact + "-" + version + ".pom"), text);
+            byte[] jar = jars.get(artifact);
+            if (jar != null) {
+                Files.write(directory.resolve(artifact + "-" + version + ".jar"), jar);
+            }
+        }
+    }
+}
