@@ -191,7 +191,7 @@ public final class EmbeddedNode implements AutoCloseable {
     public void awaitReady(Duration timeout) throws InterruptedException, TimeoutException, NodeFailedException {
         long startNanos = System.nanoTime();
         while (!isReady()) {
-            if (node.termination().isDone()) {
+            if (termination.isDone()) {
                 node.awaitTermination();
                 throw new IllegalStateException("the node has stopped: " + this);
             }
@@ -218,8 +218,8 @@ public final class EmbeddedNode implements AutoCloseable {
     /** Shuts down gracefully, and returns when that is complete, even if the calling thread is interrupted. */
     @Override
     public void close() {
-        threads.run("stop", node::close);
         threads.reportTo(null);
+        threads.run("stop", node::close);
     }
 
     @Override

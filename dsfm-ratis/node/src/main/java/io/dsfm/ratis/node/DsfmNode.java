@@ -280,7 +280,11 @@ public final class DsfmNode implements AutoCloseable {
     @Override
     public void close() {
         synchronized (closing) {
-            stop();
+            try {
+                stop();
+            } finally {
+                lifecycle.endStop(); // even after an error, so that nobody waits forever
+            }
         }
     }
 
@@ -302,7 +306,6 @@ public final class DsfmNode implements AutoCloseable {
             parts.recordCleanShutdown();
         }
         directory.close();
-        lifecycle.endStop();
         LOG.info("node stopped: node={}, group={}", config.node(), config.group());
     }
 

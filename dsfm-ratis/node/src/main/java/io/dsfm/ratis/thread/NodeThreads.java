@@ -70,7 +70,7 @@ public final class NodeThreads extends ThreadGroup {
         }
     }
 
-    /** Sets where uncaught exceptions go. Pass null once the node is closed: Java 17 never frees a thread group. */
+    /** Sets where uncaught exceptions go. Pass null when the node is closed: Java 17 never frees a thread group. */
     public void reportTo(@Nullable Fatal node) {
         fatal = node;
     }
