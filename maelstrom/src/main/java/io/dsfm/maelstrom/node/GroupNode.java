@@ -99,7 +99,7 @@ final class GroupNode implements AutoCloseable {
                 self,
                 directory,
                 members,
-                StoreApplication.NAME,
+                options.providers().get(0).application(),
                 options.variantsOf(position),
                 options.release(),
                 NodeConfig.Arbitration.DEFAULT,

@@ -10,13 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The node's settings. They come from environment variables, because Maelstrom passes no per-node configuration except
  * {@code init}.
  *
  * @param workload {@code DSFM_WORKLOAD}: the Maelstrom workload; inferred from the requests by default
+ * @param layer {@code DSFM_LAYER}: {@code spi} (default), or {@code service}, which has one variant and one workload
  * @param release {@code DSFM_RELEASE}: committed (default), covered or local
  * @param variants {@code DSFM_VARIANTS}: {@code alternate} (default) between the two variants from node to node, run
  *     {@code both} on each node, or run only {@code tree} or {@code hash}
@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  */
 record NodeOptions(
         String workload,
+        Layer layer,
         NodeConfig.Release release,
         String variants,
         Optional<Path> data,
@@ -65,8 +66,13 @@ record NodeOptions(
      */
     static NodeOptions of(Map<String, String> environment) {
         Reader reader = new Reader(environment);
-        String workload = reader.text("DSFM_WORKLOAD", "");
+        Layer layer = reader.layer("DSFM_LAYER");
+        String workload = reader.text("DSFM_WORKLOAD", layer == Layer.SERVICE ? Layer.SERVICE_WORKLOAD : "");
         WorkloadRouter.require(workload);
+        if (layer == Layer.SERVICE && !workload.equals(Layer.SERVICE_WORKLOAD)) {
+            throw new IllegalArgumentException("invalid value: DSFM_WORKLOAD=" + workload
+                    + ", accepted with DSFM_LAYER=service: " + Layer.SERVICE_WORKLOAD);
+        }
         String variants = reader.text("DSFM_VARIANTS", "alternate");
         if (!List.of("alternate", "both", TreeProvider.VARIANT, HashProvider.VARIANT)
                 .contains(variants)) {
@@ -77,8 +83,9 @@ record NodeOptions(
         String deadline = reader.text("DSFM_DEADLINE_MS", "");
         return new NodeOptions(
                 workload,
+                layer,
                 NodeConfig.Release.parse(reader.text("DSFM_RELEASE", "committed")),
-                variants,
+                layer == Layer.SERVICE ? Layer.SERVICE_VARIANT : variants,
                 Optional.of(reader.text("DSFM_MAELSTROM_DATA", ""))
                         .filter(text -> !text.isEmpty())
                         .map(Path::of),
@@ -97,9 +104,9 @@ record NodeOptions(
                 reader.number("DSFM_CLOCK_OFFSET_MILLIS", 0, -DAY_MILLIS, DAY_MILLIS));
     }
 
-    /** The providers of both variants. */
+    /** The providers of the layer's variants. */
     List<StateMachineProvider> providers() {
-        return Stream.of(new TreeProvider(), new HashProvider())
+        return layer.providers().stream()
                 .<StateMachineProvider>map(
                         provider -> snapshotDelay.isZero() ? provider : new SlowSnapshots(provider, snapshotDelay))
                 .toList();
@@ -123,6 +130,17 @@ record NodeOptions(
         String text(String name, String fallback) {
             String text = environment.getOrDefault(name, "").strip();
             return text.isEmpty() ? fallback : text;
+        }
+
+        Layer layer(String name) {
+            String text = text(name, "spi");
+            return switch (text) {
+                case "spi" -> Layer.SPI;
+                case "service" -> Layer.SERVICE;
+                default ->
+                    throw new IllegalArgumentException(
+                            "invalid value: " + name + "=" + text + ", accepted: spi, service");
+            };
         }
 
         boolean flag(String name) {

@@ -7,10 +7,7 @@ import io.dsfm.maelstrom.protocol.Message;
 import io.dsfm.maelstrom.workload.Request;
 import io.dsfm.maelstrom.workload.RequestException;
 import io.dsfm.maelstrom.workload.WorkloadRouter;
-import io.dsfm.maelstrom.workload.store.ReplyCodec;
-import io.dsfm.maelstrom.workload.store.Status;
 import io.dsfm.maelstrom.workload.store.Step;
-import io.dsfm.maelstrom.workload.store.StepCodec;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -128,13 +125,10 @@ final class RequestHandler {
         }
     }
 
-    private static ObjectNode resultOrFallback(Request.Attempt attempt, byte[] reply, @Nullable Throwable failure) {
+    private ObjectNode resultOrFallback(Request.Attempt attempt, byte[] reply, @Nullable Throwable failure) {
         if (failure == null) {
             try {
-                ReplyCodec.Reply decoded = ReplyCodec.decode(reply);
-                if (decoded.status() == Status.OK) {
-                    return attempt.answer().reply(decoded.results());
-                }
+                return attempt.answer().reply(options.layer().decode(reply));
             } catch (RequestException e) {
                 LOG.warn("the group returned an error, sending the fallback reply: {}", e.getMessage());
             }
@@ -142,8 +136,8 @@ final class RequestHandler {
         return attempt.fallback();
     }
 
-    private static byte[] encode(List<Step> steps) throws RequestException {
-        byte[] input = StepCodec.encode(steps);
+    private byte[] encode(List<Step> steps) throws RequestException {
+        byte[] input = options.layer().encode(steps);
         if (input.length > INPUT_BYTES) {
             throw new RequestException(
                     ErrorCode.MALFORMED_REQUEST,
@@ -159,11 +153,7 @@ final class RequestHandler {
             return;
         }
         try {
-            ReplyCodec.Reply decoded = ReplyCodec.decode(reply);
-            if (decoded.status() != Status.OK) {
-                throw ErrorMapping.of(decoded.status());
-            }
-            reply(call, answer.reply(decoded.results()));
+            reply(call, answer.reply(options.layer().decode(reply)));
         } catch (RequestException e) {
             error(call, e.code(), e.getMessage());
         } catch (RuntimeException e) {

@@ -12,6 +12,11 @@ import java.util.List;
  */
 public sealed interface Request {
 
+    /** Whether a step belongs to {@code txn-list-append}, which only appends to lists and reads them whole. */
+    static boolean isListAppend(Step step) {
+        return step.key().space() == Space.LIST_APPEND.key("").space();
+    }
+
     /** A request that is answered without the group. */
     record Local(ObjectNode reply) implements Request {}
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -38,7 +39,14 @@ final class RealGroupIT {
 
     /** One run; its seed tells them apart. */
     private record Case(
-            String workload, String release, int nodes, int seconds, String faults, Latency latency, long seed) {}
+            String layer,
+            String workload,
+            String release,
+            int nodes,
+            int seconds,
+            String faults,
+            Latency latency,
+            long seed) {}
 
     /** How soon groups serve again is for campaigns on machines that do nothing else. */
     @Test
@@ -68,9 +76,18 @@ final class RealGroupIT {
         try {
             List<Future<RunResult>> runs = new ArrayList<>();
             for (Case each : List.of(
-                    new Case("txn-list-append", "covered", 3, 20, "power,pause,snapshot", exponential(5), 12),
-                    new Case("lin-kv", "local", 3, 12, "partition", uniform(5), 17),
-                    new Case("txn-rw-register", "covered", 5, 12, "partition,clock", uniform(5), 15))) {
+                    new Case("spi", "txn-list-append", "covered", 3, 20, "power,pause,snapshot", exponential(5), 12),
+                    new Case("spi", "lin-kv", "local", 3, 12, "partition", uniform(5), 17),
+                    new Case("spi", "txn-rw-register", "covered", 5, 12, "partition,clock", uniform(5), 15),
+                    new Case(
+                            "service",
+                            "txn-list-append",
+                            "committed",
+                            3,
+                            14,
+                            "kill,partition,snapshot",
+                            uniform(5),
+                            18))) {
                 runs.add(lanes.submit(() -> run(each)));
             }
             SoftAssertions softly = new SoftAssertions();
@@ -98,7 +115,8 @@ final class RealGroupIT {
                 RunOptions.DEFAULT_MINIMUM_OK,
                 NODE,
                 STORE);
-        return new BuiltinRun(options, Checker.forWorkload(options.workload())).run();
+        return new BuiltinRun(options, Checker.forWorkload(options.workload()), Map.of("DSFM_LAYER", run.layer()))
+                .run();
     }
 
     private static void check(RunResult result, SoftAssertions softly) {

@@ -248,6 +248,21 @@ class GroupTest {
     }
 
     @Test
+    void theServiceLayerServesListsAndNothingElse() throws Exception {
+        environment.put("DSFM_LAYER", "service");
+        environment.remove("DSFM_WORKLOAD");
+        start("n1", "n2", "n3");
+
+        ObjectNode reply = ask(
+                "n1", "{'type':'txn','txn':[['r',1,null],['append',1,7],['append',1,8],['append',10,9],['r',1,null]]}");
+
+        assertThat(reply.at("/txn/0/2").isNull()).isTrue();
+        assertThat(reply.at("/txn/4/2").toString()).isEqualTo("[7,8]");
+        assertThat(ask("n2", "{'type':'write','key':1,'value':2}").path("code").asInt())
+                .isEqualTo(10);
+    }
+
+    @Test
     void aNodeStartedAnewHasItsStateAndASessionOfItsOwn() throws Exception {
         start("n1", "n2", "n3");
         for (String id : ALL) {

@@ -130,6 +130,8 @@ class MaelstromNodeTest {
                 Map.of("DSFM_WORKLOAD", "lin-vk"),
                 Map.of("DSFM_RELEASE", "now"),
                 Map.of("DSFM_VARIANTS", "all"),
+                Map.of("DSFM_LAYER", "tables"),
+                Map.of("DSFM_LAYER", "service", "DSFM_WORKLOAD", "lin-kv"),
                 Map.of("DSFM_ELECTION_MIN_MS", "1"),
                 Map.of("DSFM_ELECTION_MIN_MS", "500", "DSFM_ELECTION_MAX_MS", "500"),
                 Map.of("DSFM_KEEP", "1"),

@@ -29,6 +29,14 @@ final class ArchitectureTest {
     static final ArchRule hashKnowsTheApplicationOnly = variantKnowsTheApplicationOnly("hash");
 
     @ArchTest
+    static final ArchRule serviceUsesNoStateMachineApi = noClasses()
+            .that()
+            .resideInAPackage(WORKLOAD + ".service..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.dsfm.statemachine..", "io.dsfm.ratis..", WORKLOAD + ".tree", WORKLOAD + ".hash");
+
+    @ArchTest
     static final ArchRule workloadsKnowNoVariantAndNoNode = noClasses()
             .that()
             .resideInAPackage(WORKLOAD)
