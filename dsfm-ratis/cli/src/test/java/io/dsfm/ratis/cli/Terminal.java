@@ -89,7 +89,7 @@ final class Terminal implements AutoCloseable {
             String said = section.group(2) + "--- " + Files.readString(complained) + logs();
             assertThat(section.group(3))
                     .as("exit code of %s: %s", command.line(), said)
-                    .isEqualTo(command.fails() ? "1" : "0");
+                    .isEqualTo(Integer.toString(command.exitCode()));
             assertThat(command.isPrinted(section.group(2)))
                     .as("%s: %s", command, said)
                     .isTrue();
@@ -184,7 +184,9 @@ final class Terminal implements AutoCloseable {
             if (line.startsWith("export DSFM_NODES=")) {
                 script.append("; DSFM_NODES=$(tr , '\\n' <<<$DSFM_NODES | sed " + ports + "| paste -sd, -)");
             }
-            script.append("\necho \">>>").append(i).append(":$?\"\n");
+            script.append("\nexit_code=$?; echo \">>>").append(i).append(":$exit_code\"\n");
+            // Later commands would only wait for their deadlines.
+            script.append("((exit_code == " + commands.get(i).exitCode() + ")) || { kill -9 $(jobs -p); exit; }\n");
             Matcher made = Pattern.compile("\\./dsfm new (\\S+).*").matcher(line);
             if (made.matches()) {
                 script.append("sed -i ").append(ports).append(made.group(1)).append("/n?.yaml\n");

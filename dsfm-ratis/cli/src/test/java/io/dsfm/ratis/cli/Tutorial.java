@@ -38,9 +38,9 @@ record Tutorial(List<Source> sources, List<Command> commands) {
      */
     record Command(String line, List<String> output) {
 
-        /** Whether the document shows the command as a failing build. */
-        boolean fails() {
-            return output.stream().anyMatch(printed -> printed.contains("[ERROR]"));
+        /** The expected exit code: 0, unless the document shows a failing build. */
+        int exitCode() {
+            return output.stream().anyMatch(printed -> printed.contains("[ERROR]")) ? 1 : 0;
         }
 
         boolean isPrinted(String printed) {

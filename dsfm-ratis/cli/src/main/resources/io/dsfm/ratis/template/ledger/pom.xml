@@ -192,6 +192,12 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>@surefire-plugin@</version>
+                <configuration>
+                    <systemPropertyVariables>
+                        <!-- The test kit runs thousands of inputs. Use `info` to see what handlers log. -->
+                        <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
+                    </systemPropertyVariables>
+                </configuration>
             </plugin>
         </plugins>
     </build>
