@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 
 /**
  * A generator whose numbers are the same on every JDK. It overrides every method of {@link RandomGenerator} that derives a
- * number, since the JDK may change its algorithms. The streams with a size only limit the unbounded ones.
+ * number, since the JDK may change its algorithms.
  *
  * <p>Determinism: these numbers reach outputs, so no algorithm here may ever change.
  *
@@ -165,6 +165,36 @@ final class StableRandom implements RandomGenerator {
     public DoubleStream doubles(double origin, double bound) {
         requireRange(origin < bound, origin, bound);
         return DoubleStream.generate(() -> nextDouble(origin, bound));
+    }
+
+    @Override
+    public IntStream ints(long size) {
+        return ints().limit(size);
+    }
+
+    @Override
+    public IntStream ints(long size, int origin, int bound) {
+        return ints(origin, bound).limit(size);
+    }
+
+    @Override
+    public LongStream longs(long size) {
+        return longs().limit(size);
+    }
+
+    @Override
+    public LongStream longs(long size, long origin, long bound) {
+        return longs(origin, bound).limit(size);
+    }
+
+    @Override
+    public DoubleStream doubles(long size) {
+        return doubles().limit(size);
+    }
+
+    @Override
+    public DoubleStream doubles(long size, double origin, double bound) {
+        return doubles(origin, bound).limit(size);
     }
 
     private static void requireRange(boolean isValid, Number origin, Number bound) {

@@ -1,0 +1,9 @@
+package io.dsfm.service.runtime;
+
+class HeapTableTest extends TableContract {
+
+    @Override
+    protected String engine() {
+        return "heap";
+    }
+}
