@@ -26,9 +26,10 @@ final class Host {
     /** The largest answer that a client accepts. */
     static final int ANSWER_BYTES_MAX = WireProtocol.NODE_FRAME_BYTES;
 
-    private static final int REASON_MAX = 4_096;
     /** In characters. Together with the largest output, it fits into a message. */
     private static final int STACK_TRACE_MAX = 16_384;
+    /** Room for a refusal that names every incompatible change. */
+    private static final int REASON_MAX = 65_536;
     /** Means that the snapshot was written by this version. */
     private static final int OWN_VERSION = 0;
 

@@ -1,5 +1,15 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.statemachine.VariantSource;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.jar.Releases;
+import java.util.stream.Stream;
+import java.util.Map;
+import java.util.ArrayList;
+import java.nio.file.Files;
+import java.nio.file.FileSystems;
+import java.nio.file.FileSystem;
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.InstanceProfile;
@@ -41,6 +51,63 @@ final class InstalledBuildsTest {
 
         assertThat(after(present)).isEqualTo(present);
         assertThat(after(null)).isNull();
+    }
+
+    /** Compiles a build with the variants heap and disk, from a variant source or as providers. */
+    private static Path twoVariants(int version, boolean isFromSource) throws IOException {
+        Path jar = Releases.compile(directory.resolve(version + "-" + isFromSource + ".jar"), "", """
+                package two;
+                import io.dsfm.statemachine.*;
+                public class Both implements VariantSource {
+                    public static class Heap implements StateMachineProvider {
+                        public String application() { return "ledger"; }
+                        public String variant() { return "heap"; }
+                        public int specificationVersion() { return %d; }
+                        public StateMachine create() { throw new UnsupportedOperationException(); }
+                    }
+                    public static class Disk extends Heap {
+                        public String variant() { return "disk"; }
+                    }
+                    public java.util.List<StateMachineProvider> variants(ClassLoader loader) {
+                        return java.util.List.of(new Heap(), new Disk());
+                    }
+                }
+                """.formatted(version));
+        try (FileSystem zip = FileSystems.newFileSystem(jar)) {
+            Class<?> service = isFromSource ? VariantSource.class : StateMachineProvider.class;
+            Files.writeString(
+                    zip.getPath("META-INF/services", service.getName()),
+                    isFromSource ? "two.Both" : "two.Both$Heap\ntwo.Both$Disk");
+        }
+        return jar;
+    }
+
+    /** Returns the variant and settings with which the instances heap and disk continue. */
+    private static List<String> successors(Path first, InstanceProfile... shadows) throws Exception {
+        List<InstanceProfile> instances = new ArrayList<>(List.of(
+                InstanceProfile.of("heap").from(first),
+                new InstanceProfile("disk", "", Map.of("cache", "1g"), null).from(first)));
+        instances.addAll(List.of(shadows));
+        NodeConfig config = new TestGroup(directory, "heap")
+                .configure(each -> each.withInstances(instances))
+                .config("n1");
+        InstalledBuilds builds = new InstalledBuilds(config, VariantCheck.choose(config, "test", List.of()), 1);
+        return Stream.of(builds.of(0).get(1), builds.of(1).get(1))
+                .map(build -> build.provider().variant() + build.profile().settings())
+                .toList();
+    }
+
+    @Test
+    void anInstanceKeepsItsVariantAndSettingsOnlyIfTheyComeFromASource() throws Exception {
+        Path first = twoVariants(1, true);
+        Path second = twoVariants(2, true);
+        InstanceProfile heap = InstanceProfile.of("heap").from(second).asShadow();
+        InstanceProfile disk = new InstanceProfile("disk", "", Map.of("cache", "2g"), null).from(second).asShadow();
+
+        assertThat(successors(first, heap)).containsExactly("heap{}", "disk{cache=1g}");
+        assertThat(successors(first, disk)).containsExactly("heap{}", "disk{cache=2g}");
+        assertThat(successors(first, disk, heap)).containsExactly("heap{}", "disk{cache=2g}");
+        assertThat(successors(first, heap.from(twoVariants(2, false)))).containsExactly("heap{}", "heap{}");
     }
 
     @Test

@@ -30,7 +30,6 @@ final class BuildWarmUp {
 
     private static final Logger LOG = LoggerFactory.getLogger(BuildWarmUp.class);
 
-    private static final int PLANS = 20;
     private static final int ENTRIES_MAX = 256;
     private static final int BYTES_MAX = 4 << 20;
     /** Above the JIT compiler's thresholds. */
@@ -60,11 +59,8 @@ final class BuildWarmUp {
         try {
             source = running.machine(from);
             target = next.machine(to);
-            for (int i = 0; i < PLANS; i++) {
-                Handover.plan(source, from, next.provider(), target);
-            }
-            Variants.preload(next.provider(), running.provider());
             Handover.run(source, from, next.provider(), target, to);
+            Variants.preload(next.provider(), running.provider());
             execute(target, to, latestEntries());
         } catch (IOException | RuntimeException | Error e) {
             LOG.debug("the warm-up of version {} ended early", to, e);

@@ -66,13 +66,14 @@ public final class VersionTrial {
 
     private volatile boolean isEnded;
     private volatile boolean shouldKeep;
+    private volatile boolean isOffered;
     private volatile long renewedNanos;
     private volatile long steppedNanos = System.nanoTime();
     private volatile String phase = "starting";
     /** The caught-up copy, while it can be taken. */
     private @Nullable Replica standby;
 
-    /** An empty machine of the new build, while it can be taken. */
+    /** An empty machine of the new build. It belongs to the trial's thread until it is offered. */
     private @Nullable StateMachine prepared;
 
     private boolean isTaken;
@@ -183,13 +184,19 @@ public final class VersionTrial {
 
     /** Returns the result, or null after waiting for the activation. */
     private @Nullable Result tryOut() throws IOException {
-        Result handedOver = mayHandOver() ? tryHandover() : null;
-        if (handedOver != null) {
-            if (!shouldKeep) {
-                return handedOver;
+        if (mayHandOver()) {
+            warmUp();
+            StateMachine machine = copies.of(target).machine(request.version());
+            prepared = machine;
+            Takeover takeover = planOnInstance(machine);
+            if (takeover != Takeover.UNSUPPORTED) {
+                Result planned = takeover == Takeover.INSTANT ? new Result(true, 0) : migrateCopy();
+                if (!shouldKeep) {
+                    return planned;
+                }
+                awaitActivation(planned);
+                return null;
             }
-            keepPrepared(handedOver);
-            return null;
         }
         try (TrialFile file = new TrialFile(request.scratch(), this::onStep)) {
             return copyState(file) ? convert(file) : null;
@@ -202,29 +209,20 @@ public final class VersionTrial {
                 && !Builds.executes(target.provider(), from);
     }
 
-    /** Returns null if the state must be converted. */
-    private @Nullable Result tryHandover() throws IOException {
+    private void warmUp() {
         phase = "warming up the new version";
-        BuildStore next = copies.of(target);
-        BuildStore running = copies.of(live.of(from).build());
         new BuildWarmUp(request.feed(), live.outputBytesMax(), this::onStep)
-                .run(running, from, next, request.version());
-        phase = "checking the state";
-        Takeover takeover = planOnInstance(next);
-        if (takeover == Takeover.UNSUPPORTED) {
-            return null;
-        }
-        return takeover == Takeover.INSTANT ? new Result(true, 0) : migrateCopy(next);
+                .run(copies.of(live.of(from).build()), from, copies.of(target), request.version());
     }
 
-    /** Asks a machine of the new build for its plan, between two of the instance's entries. */
-    private Takeover planOnInstance(BuildStore next) throws IOException {
-        StateMachine machine = next.machine(request.version());
+    /** Asks for the machine's plan between two of the instance's entries. The machine may remember what it has checked. */
+    private Takeover planOnInstance(StateMachine machine) throws IOException {
+        phase = "checking the state";
         AtomicBoolean isClaimed = new AtomicBoolean();
         CompletableFuture<Takeover> plan = instance.execute(replica -> {
             // The state of a quarantined instance says nothing, so the trial falls back to a copy.
             boolean isUsable = !isClaimed.getAndSet(true) && instance.isTrusted() && replica.version() == from;
-            return isUsable ? Handover.plan(replica.machine(), from, next.provider(), machine) : Takeover.UNSUPPORTED;
+            return isUsable ? Handover.plan(replica.machine(), from, target.provider(), machine) : Takeover.UNSUPPORTED;
         });
         try {
             while (!plan.isDone()) {
@@ -237,18 +235,16 @@ public final class VersionTrial {
             return plan.join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof IOException refusal ? refusal : new IOException(e.getCause());
-        } finally {
-            Machines.close(machine);
         }
     }
 
-    private Result migrateCopy(BuildStore next) throws IOException {
+    private Result migrateCopy() throws IOException {
         Replica copy = restoreCopy();
         phase = "migrating the copy";
-        StateMachine machine = next.machine(request.version());
+        StateMachine machine = copies.of(target).machine(request.version());
         try {
             long startNanos = System.nanoTime();
-            Handover.run(copy.machine(), copy.version(), next.provider(), machine, request.version());
+            Handover.run(copy.machine(), copy.version(), target.provider(), machine, request.version());
             return new Result(false, System.nanoTime() - startNanos);
         } finally {
             Machines.close(machine);
@@ -256,17 +252,11 @@ public final class VersionTrial {
         }
     }
 
-    /** Reports the result, and keeps an empty machine ready for the activation. */
-    private void keepPrepared(Result handedOver) {
-        StateMachine machine = copies.of(target).machine(request.version());
-        executing.lock();
-        try {
-            prepared = machine;
-        } finally {
-            executing.unlock();
-        }
+    /** Reports the result, and offers the prepared machine until the trial ends. */
+    private void awaitActivation(Result planned) {
+        isOffered = true;
         renewedNanos = System.nanoTime();
-        result.complete(handedOver);
+        result.complete(planned);
         while (!isEnded && shouldKeep && System.nanoTime() - renewedNanos < KEEP_NANOS) {
             LockSupport.parkNanos(this, IDLE_NANOS);
         }
@@ -275,7 +265,7 @@ public final class VersionTrial {
     /** Returns the prepared machine if it is for this switch, and otherwise null. Called on the instance's thread. */
     @Nullable
     StateMachine takePrepared(int present, int version) {
-        if (present != from || version != request.version()) {
+        if (!isOffered || present != from || version != request.version()) {
             return null;
         }
         executing.lock();
