@@ -36,7 +36,8 @@ public interface Transferable {
      * result must equal that of {@link StateMachine#restoreSnapshot(int, java.io.InputStream)}.
      *
      * <p>The other machine must keep behaving as if nothing had happened, even if this method throws. DSFM uses it again
-     * only if the activation is refused or rolled back, so its next call may be slow.
+     * only if the activation is refused or rolled back, and closes this machine first. Its next call may then be slow.
+     * Otherwise DSFM closes the other machine between two inputs, which must be quick and must not free the state.
      */
     void takeOver(int version, Object state) throws IOException;
 }

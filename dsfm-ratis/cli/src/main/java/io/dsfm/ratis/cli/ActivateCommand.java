@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
         name = "activate",
         description = {
             "Switches the group to another version of the application, keeping all state.",
-            "All nodes switch at the same input. Results do not pause if the new build also executes the active version; otherwise they wait while the state is converted.",
-            "First, each reachable node that has to change builds tries the version on a copy of its state, one node at a time. Nothing changes unless a majority is reachable and every reachable node can switch. The switch is also refused if a shadow has found unintended differences or has compared nothing."
+            "All nodes switch at the same input. Results do not pause if the new build also executes the active version, or takes over its state as a service does; otherwise they wait while the state is converted or migrated.",
+            "First, each reachable node that has to change builds tries the version without changing its state, one node at a time. Nothing changes unless a majority is reachable and every reachable node can switch. The switch is also refused if a shadow has found unintended differences or has compared nothing."
         })
 final class ActivateCommand extends GroupCommand {
 

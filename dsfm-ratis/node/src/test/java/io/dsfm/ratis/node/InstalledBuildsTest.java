@@ -1,25 +1,25 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.statemachine.VariantSource;
-import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.jar.Releases;
-import java.util.stream.Stream;
-import java.util.Map;
-import java.util.ArrayList;
-import java.nio.file.Files;
-import java.nio.file.FileSystems;
-import java.nio.file.FileSystem;
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.jar.LedgerRelease;
+import io.dsfm.ratis.jar.Releases;
 import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.VariantSource;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,7 +55,8 @@ final class InstalledBuildsTest {
 
     /** Compiles a build with the variants heap and disk, from a variant source or as providers. */
     private static Path twoVariants(int version, boolean isFromSource) throws IOException {
-        Path jar = Releases.compile(directory.resolve(version + "-" + isFromSource + ".jar"), "", """
+        Path jar =
+                Releases.compile(directory.resolve(version + "-" + isFromSource + ".jar"), "", """
                 package two;
                 import io.dsfm.statemachine.*;
                 public class Both implements VariantSource {
@@ -102,7 +103,9 @@ final class InstalledBuildsTest {
         Path first = twoVariants(1, true);
         Path second = twoVariants(2, true);
         InstanceProfile heap = InstanceProfile.of("heap").from(second).asShadow();
-        InstanceProfile disk = new InstanceProfile("disk", "", Map.of("cache", "2g"), null).from(second).asShadow();
+        InstanceProfile disk = new InstanceProfile("disk", "", Map.of("cache", "2g"), null)
+                .from(second)
+                .asShadow();
 
         assertThat(successors(first, heap)).containsExactly("heap{}", "disk{cache=1g}");
         assertThat(successors(first, disk)).containsExactly("heap{}", "disk{cache=2g}");

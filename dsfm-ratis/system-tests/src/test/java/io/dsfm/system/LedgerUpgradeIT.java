@@ -1,0 +1,224 @@
+package io.dsfm.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.demo.ColdNodes;
+import io.dsfm.ratis.cli.Dsfm;
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.cluster.ClusterOptions;
+import io.dsfm.ratis.cluster.LocalCluster;
+import io.dsfm.ratis.cluster.NodeCommandLine;
+import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.proto.Status;
+import io.dsfm.system.Workspace.Program;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The sample ledger keeps every cent through leader kills, snapshots and the upgrade of
+ * docs/guides/upgrading-a-service.md, on node processes and under a paced load. It prints the rate and the waits, and
+ * asserts neither. For the full scale, set the system property {@code dsfm.ledger.accounts} to 1000000, which
+ * also raises the rate to 10,000 transfers per second.
+ */
+@ExtendWith(ColdNodes.class)
+@Timeout(900)
+final class LedgerUpgradeIT {
+
+    private static final int ACCOUNTS = Integer.getInteger("dsfm.ledger.accounts", 20_000);
+    private static final boolean IS_FULL_SCALE = ACCOUNTS >= 1_000_000;
+    private static final int PER_SECOND = IS_FULL_SCALE ? 10_000 : 1_000;
+    private static final int WINDOW = 4_096;
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final InstanceProfile HEAP = InstanceProfile.of("heap");
+
+    @TempDir
+    private Path directory;
+
+    private LocalCluster cluster;
+    private LedgerLoad load;
+    private CompletableFuture<Double> rate;
+
+    private record Run(int exitCode, String output) {}
+
+    @Test
+    void keepsEveryCentThroughKillsSnapshotsAndUpgrades() throws Exception {
+        LedgerJars jars = new LedgerJars(directory.resolve("jars"));
+        InstanceProfile first = HEAP.from(jars.first());
+        InstanceProfile shadow = HEAP.from(jars.second()).asShadow();
+        // At the small scale, six more JVMs would take longer to start than the test takes.
+        InstanceProfile second = IS_FULL_SCALE ? shadow.in(ProcessOptions.of("-Xmx512m")) : shadow;
+        InstanceProfile incompatible = HEAP.from(jars.incompatible()).asShadow();
+        ClusterOptions options = ClusterOptions.of("ledger", directory, Collections.nCopies(3, List.of("heap")))
+                .withHeapMegabytes(1024)
+                .withConfiguration(config -> config.withInstances(List.of(first, second)));
+        try (LocalCluster started = LocalCluster.start(options);
+                GroupClient client = GroupClient.connect(
+                        new ClientOptions(started.clientAddresses(), options.group(), 1, WINDOW, PATIENCE))) {
+            cluster = started;
+            load = new LedgerLoad(client, WINDOW, ACCOUNTS, PER_SECOND);
+            load.openAccounts();
+            rate = CompletableFuture.supplyAsync(load::transfer, task -> new Thread(task).start());
+            try {
+                for (NodeProcess node : cluster.nodes()) {
+                    snapshot(node);
+                }
+                killAndRestartLeader(first, second);
+                await("the shadows are comparing", this::areShadowsComparing);
+                activate(2, 0);
+                activate(1, 1);
+                // The shadows may still be waiting for a snapshot of version 1.
+                activate(2, 0, "--despite-differences");
+                killAndRestartLeader(first, second, incompatible);
+                requireRefusal();
+            } finally {
+                load.stop();
+            }
+            System.out.printf(
+                    Locale.ROOT,
+                    "%,d accounts, %,.0f transfers per second of %,d offered%n",
+                    ACCOUNTS,
+                    rate.get(),
+                    PER_SECOND);
+            assertThat(load.switchWaitNanos)
+                    .as("version changes that the client saw")
+                    .hasSize(3);
+            load.switchWaitNanos.forEach(nanos ->
+                    System.out.printf(Locale.ROOT, "longest wait at a version change: %.1f ms%n", nanos / 1e6));
+
+            assertThat(LedgerLoad.field(
+                            client.submit(LedgerLoad.request("Archive", 7))
+                                    .get()
+                                    .reply(),
+                            1))
+                    .isEqualTo(7);
+            assertThat(load.audit()).isEqualTo(ACCOUNTS * LedgerLoad.OPENING_CENTS);
+            requireEqualStates(ACCOUNTS + load.transfers() + 1);
+            assertThat(cluster.deaths()).isEmpty();
+        }
+    }
+
+    private static void snapshot(NodeProcess node) throws Exception {
+        try (NodeClient client =
+                NodeClient.connect(node.clientAddress(), node.config().group(), PATIENCE)) {
+            client.snapshot().get();
+        }
+    }
+
+    private void killAndRestartLeader(InstanceProfile... instances) throws InterruptedException {
+        NodeProcess node = cluster.awaitLeader(PATIENCE);
+        node.kill();
+        node.awaitExit();
+        awaitResults();
+        node.restart(PATIENCE, config -> config.withInstances(List.of(instances)));
+        await(node.id() + " is ready", () -> node.status().map(Status::getReady).orElse(false));
+    }
+
+    /** Runs one of the guide's commands, and compares what it prints. */
+    private void activate(int version, int listing, String... options) throws Exception {
+        List<String> lines = LedgerJars.listings("console").get(listing).lines().toList();
+        assertThat(lines.get(0)).isEqualTo("$ ./dsfm activate --config n1.yaml " + version);
+        String expected =
+                Pattern.quote(String.join("\n", lines.subList(1, lines.size()))).replace("...", "\\E.*\\Q");
+        awaitResults();
+        load.stalls.endPeriod(System.nanoTime());
+
+        Run run = dsfm(Stream.concat(Stream.of("activate", Integer.toString(version)), Stream.of(options))
+                .toArray(String[]::new));
+
+        assertThat(run.exitCode).as(run.output).isZero();
+        // After a leader change, the command may find that its first request has succeeded.
+        assertThat(run.output).containsPattern(expected + "|the group runs version " + version + "\n");
+        awaitResults();
+        System.out.printf(
+                Locale.ROOT,
+                "longest wait during 'activate %d', including its trial: %.1f ms%n",
+                version,
+                load.stalls.endPeriod(System.nanoTime()).longestWaitNanos() / 1e6);
+    }
+
+    private boolean areShadowsComparing() {
+        return statuses().stream()
+                .map(status -> status.getInstances(1).getCandidate())
+                .allMatch(shadow ->
+                        shadow.getCompared() > 0 && shadow.getTrouble().isEmpty());
+    }
+
+    private void requireRefusal() throws Exception {
+        Run run = dsfm("activate", "3", "--despite-differences");
+
+        assertThat(run.exitCode).as(run.output).isNotZero();
+        assertThat(run.output).contains("nothing was changed", "field number 3 of ledger.Account is reused", "owner");
+    }
+
+    private void requireEqualStates(long sequence) throws InterruptedException {
+        await(
+                "all nodes have executed sequence " + sequence,
+                () -> statuses().stream()
+                        .map(status -> status.getInstances(0))
+                        .allMatch(instance -> instance.getSequence() == sequence && instance.getDigest() != 0));
+        Collection<Status> all = statuses();
+        assertThat(all.stream()
+                        .map(status -> status.getInstances(0).getDigest())
+                        .distinct())
+                .hasSize(1);
+        assertThat(all).allMatch(status -> status.getSpecificationVersion() == 2 && status.getDivergences() == 0);
+    }
+
+    /** Returns the status of all nodes, asking again if one is slow. */
+    private Collection<Status> statuses() {
+        Collection<Status> all = cluster.statuses().values();
+        while (all.size() < cluster.nodes().size()) {
+            assertThat(cluster.deaths()).isEmpty();
+            assertThat(Thread.currentThread().isInterrupted()).isFalse();
+            all = cluster.statuses().values();
+        }
+        return all;
+    }
+
+    private Run dsfm(String... arguments) throws Exception {
+        String nodes =
+                cluster.clientAddresses().stream().map(HostPort::toString).collect(Collectors.joining(","));
+        List<String> command = NodeCommandLine.of(Dsfm.class, 128, List.of(arguments));
+        try (Program program =
+                new Workspace(directory).start(Map.of("DSFM_NODES", nodes), command.toArray(String[]::new))) {
+            return new Run(program.process().waitFor(), program.output());
+        }
+    }
+
+    /** Waits until the load has caught up with its schedule as of now, unless it has ended. */
+    private void awaitResults() throws InterruptedException {
+        long nowNanos = System.nanoTime();
+        await("transfers are executed", () -> rate.isDone() || load.stalls.hasAnsweredSince(nowNanos));
+    }
+
+    private void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (rate.isDone()) {
+                rate.join(); // throws if the load found a wrong result
+            }
+            assertThat(System.nanoTime() - startNanos).as(what).isLessThan(PATIENCE.toNanos());
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+    }
+}
