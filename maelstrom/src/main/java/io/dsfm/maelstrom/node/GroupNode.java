@@ -85,7 +85,8 @@ final class GroupNode implements AutoCloseable {
                 GROUP,
                 transport,
                 clientIds::incrementAndGet,
-                MAX_DEADLINE);
+                MAX_DEADLINE,
+                options.layer());
         requests = new RequestHandler(self, session, options, out, System::nanoTime);
     }
 

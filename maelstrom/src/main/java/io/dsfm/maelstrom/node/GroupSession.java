@@ -1,11 +1,8 @@
 package io.dsfm.maelstrom.node;
 
-import io.dsfm.maelstrom.workload.store.ReplyCodec;
-import io.dsfm.maelstrom.workload.store.Status;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
-import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SessionLostException;
 import io.dsfm.ratis.client.Submission;
 import io.dsfm.ratis.config.HostPort;
@@ -36,6 +33,7 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
     private final LocalTransport transport;
     private final LongSupplier clientIds;
     private final Duration maxDeadline;
+    private final Layer layer;
     private final AtomicInteger inFlight = new AtomicInteger();
     private GroupClient client;
     private boolean isClosed;
@@ -51,12 +49,14 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
             String group,
             LocalTransport transport,
             LongSupplier clientIds,
-            Duration maxDeadline) {
+            Duration maxDeadline,
+            Layer layer) {
         this.addresses = List.copyOf(addresses);
         this.group = group;
         this.transport = transport;
         this.clientIds = clientIds;
         this.maxDeadline = maxDeadline;
+        this.layer = layer;
         this.client = connect();
     }
 
@@ -86,16 +86,17 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
             inFlight.decrementAndGet();
             onSettled(used, failure);
         });
-        return reply(submission);
+        return reply(submission, layer);
     }
 
     /** Returns the reply that is safe to send to a client: the released one, or the final one after a rejection. */
-    static CompletableFuture<byte[]> reply(Submission submission) {
+    static CompletableFuture<byte[]> reply(Submission submission, Layer layer) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         submission
                 .released()
-                .thenCompose(
-                        first -> isRejection(first) ? submission.settled() : CompletableFuture.completedFuture(first))
+                .thenCompose(first -> layer.isRejection(first.reply())
+                        ? submission.settled()
+                        : CompletableFuture.completedFuture(first))
                 .whenComplete((result, failure) -> {
                     if (failure == null) {
                         reply.complete(result.reply());
@@ -104,10 +105,6 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
                     }
                 });
         return reply;
-    }
-
-    private static boolean isRejection(Result result) {
-        return ReplyCodec.decode(result.reply()).status() != Status.OK;
     }
 
     /** Runs a linearizable query. */

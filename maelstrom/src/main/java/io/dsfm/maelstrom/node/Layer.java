@@ -107,6 +107,16 @@ enum Layer {
     /** Encodes an input or a query. */
     abstract byte[] encode(List<Step> steps) throws RequestException;
 
+    /** Whether the store rejected the input. */
+    boolean isRejection(byte[] reply) {
+        try {
+            decode(reply);
+            return false;
+        } catch (RequestException e) {
+            return true;
+        }
+    }
+
     /**
      * Decodes the result of each step.
      *

@@ -45,6 +45,7 @@ final class RunScriptTest {
         for (String folder : List.of(
                 "dsfm-statemachine-api",
                 "dsfm-ratis/client",
+                "dsfm-ratis/service",
                 "dsfm-ratis/node",
                 "dsfm-ratis/cli",
                 "dsfm-ratis/bench",
