@@ -49,7 +49,7 @@ final class LedgerLoad {
     private long sequence;
     private long transfers;
     private boolean isSecondVersion;
-    private long leftAtSwitch;
+    private int leftAtSwitch;
 
     private record Answer(Result result, long waitNanos) {}
 
@@ -120,7 +120,7 @@ final class LedgerLoad {
             }
             int from = 1 + random.nextInt(cents.length - 1);
             int to = 1 + (from + random.nextInt(cents.length - 2)) % (cents.length - 1);
-            long amount = 1 + random.nextInt(100);
+            long amount = 1L + random.nextInt(100);
             inFlight.add(new Transfer(
                     from,
                     to,

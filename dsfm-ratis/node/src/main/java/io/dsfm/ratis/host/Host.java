@@ -86,7 +86,7 @@ final class Host {
             try {
                 closeable.close();
             } catch (Throwable e) { // whatever the application throws
-                e.printStackTrace();
+                e.printStackTrace(System.err);
             }
         }
     }
