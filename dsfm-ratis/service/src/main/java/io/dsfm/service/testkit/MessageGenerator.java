@@ -82,7 +82,7 @@ final class MessageGenerator {
         return message(type, 0);
     }
 
-    /** Returns the example with one field generated anew. */
+    /** Returns the example with a new value in one field. */
     Message vary(Message example, long nowNanos) {
         begin(nowNanos);
         Descriptor type = example.getDescriptorForType();

@@ -176,7 +176,7 @@ final class Workload {
         driver.events().clear();
     }
 
-    /** Runs a call, or a timer if {@code call} is null, and checks that it leaves the fields alone. */
+    /** Runs a call, or a timer if {@code call} is null, and checks that no field changes. */
     private void watch(Runnable step, byte @Nullable [] call) {
         try {
             step.run();
