@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
  *
  * @param firstCatalog the encoded catalog of a new state; do not modify it
  */
-@SuppressWarnings("ArrayRecordComponent")
 record Definition(
         Service service,
         Constructor<?> constructor,

@@ -13,7 +13,6 @@ final class Effects {
         void publish(Outputs outputs);
     }
 
-    @SuppressWarnings("ArrayRecordComponent")
     private record Event(int type, byte[] bytes) implements Effect {
         @Override
         public void publish(Outputs outputs) {

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceProvider implements StateMachineProvider {
 
-    @SuppressWarnings("ArrayRecordComponent")
     private record Decoded(byte[] bytes, Schema schema) {}
 
     private final Definition definition;

@@ -25,7 +25,6 @@ import java.util.SortedMap;
 final class SnapshotFormat {
 
     /** A state, as far as it is not in the store. */
-    @SuppressWarnings("ArrayRecordComponent")
     record Summary(byte[] catalog, SortedMap<String, Long> rowCounts, long digest) {}
 
     private static final byte[] MAGIC = "DSFS".getBytes(StandardCharsets.US_ASCII);

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class SystemTables {
 
     /** A timer that is due. */
-    @SuppressWarnings("ArrayRecordComponent")
     record Timer(Handler handler, byte[] message) {}
 
     private static final String TIMER_PREFIX = "$timer:";

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 final class UndoLog {
 
     /** A write. {@code before} is null if the row did not exist. */
-    @SuppressWarnings("ArrayRecordComponent")
     record Change(TableSlot table, byte[] key, byte @Nullable [] before) {}
 
     private record Mark(long point, long position) {}
