@@ -8,6 +8,7 @@ import java.util.List;
  *
  * @param <K> the key type
  */
+@SuppressWarnings("UnusedTypeParameter") // K lets the compiler match a prefix to a table.
 public final class Prefix<K> {
 
     private final List<Object> parts;

@@ -6,6 +6,7 @@ import java.util.Objects;
  * Rejects a call. When a handler throws it, the call's writes, events and timers are undone. The caller gets the same
  * code and message.
  */
+@SuppressWarnings("OverrideThrowableToString") // The message must stay as it was given, without the code.
 public final class Rejection extends RuntimeException {
 
     private static final long serialVersionUID = 1;

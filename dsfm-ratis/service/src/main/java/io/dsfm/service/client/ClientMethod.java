@@ -50,7 +50,8 @@ record ClientMethod(String name, boolean isQuery, Message response, boolean isAs
     private static MethodDescriptor rpc(String javaName, ServiceCodec codec) {
         for (String name : List.of(javaName, javaName.replaceFirst("Async$", ""))) {
             List<Predicate<String>> rules = List.of(
-                    rpc -> rpc.equals(Character.toUpperCase(javaName.charAt(0)) + name.replaceFirst(".", "")),
+                    rpc -> rpc.equals(
+                            Character.toUpperCase(javaName.charAt(0)) + name.substring(Math.min(1, name.length()))),
                     rpc -> rpc.replace("_", "").equalsIgnoreCase(name.replace("_", "")));
             for (Predicate<String> rule : rules) {
                 List<MethodDescriptor> found = codec.service().getMethods().stream()

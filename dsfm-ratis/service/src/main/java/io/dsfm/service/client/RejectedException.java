@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The service rejected a call, which therefore changed nothing. A command still uses up its request number. */
+@SuppressWarnings("OverrideThrowableToString") // The message must stay as it was given, without the code.
 public final class RejectedException extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -7,7 +7,7 @@ import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
 import static com.google.protobuf.WireFormat.WIRETYPE_START_GROUP;
 import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
 
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -219,7 +219,7 @@ final class Rewriter {
     }
 
     private static boolean isMessage(WireField field) {
-        return field.type == Type.MESSAGE || field.type == Type.GROUP;
+        return field.type == FieldDescriptor.Type.MESSAGE || field.type == FieldDescriptor.Type.GROUP;
     }
 
     private static Value last(List<Value> values) {

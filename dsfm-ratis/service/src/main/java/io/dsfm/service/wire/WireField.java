@@ -5,7 +5,6 @@ import static com.google.protobuf.WireFormat.WIRETYPE_START_GROUP;
 
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import java.util.Arrays;
 import java.util.Locale;
@@ -21,7 +20,7 @@ final class WireField {
 
     final String name;
     final int number;
-    final Type type;
+    final FieldDescriptor.Type type;
     /** The wire type of one value that is not packed. */
     final int wireType;
 
@@ -54,7 +53,7 @@ final class WireField {
                 && !field.getContainingType().getOptions().getMapEntry();
         this.oneofIndex = oneof == null ? NO_ONEOF : oneof.getIndex();
         this.content = content;
-        this.closedValues = type == Type.ENUM && field.legacyEnumFieldTreatedAsClosed()
+        this.closedValues = type == FieldDescriptor.Type.ENUM && field.legacyEnumFieldTreatedAsClosed()
                 ? field.getEnumType().getValues().stream()
                         .mapToInt(EnumValueDescriptor::getNumber)
                         .sorted()
@@ -85,11 +84,11 @@ final class WireField {
      * builders that older versions of protoc generate drop it when they copy a message.
      */
     long canonical(long value) {
-        if (type == Type.FLOAT) {
+        if (type == FieldDescriptor.Type.FLOAT) {
             float real = Float.intBitsToFloat((int) value);
             return Float.isNaN(real) ? FLOAT_NAN : real == 0 && omitsZero ? 0 : value;
         }
-        if (type == Type.DOUBLE) {
+        if (type == FieldDescriptor.Type.DOUBLE) {
             double real = Double.longBitsToDouble(value);
             return Double.isNaN(real) ? DOUBLE_NAN : real == 0 && omitsZero ? 0 : value;
         }

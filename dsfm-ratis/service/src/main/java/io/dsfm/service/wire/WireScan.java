@@ -4,7 +4,7 @@ import static com.google.protobuf.WireFormat.WIRETYPE_END_GROUP;
 import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
 import static com.google.protobuf.WireFormat.WIRETYPE_START_GROUP;
 
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -152,12 +152,12 @@ final class WireScan {
         }
         int end = in.valueEnd();
         int start = in.position;
-        if (field.type == Type.MESSAGE) {
+        if (field.type == FieldDescriptor.Type.MESSAGE) {
             int outerEnd = in.end;
             in.end = end;
             message(field.content, depth + 1, NO_GROUP);
             in.end = outerEnd;
-        } else if (field.type == Type.STRING && origin == Origin.CLIENT && !in.isUtf8(end)) {
+        } else if (field.type == FieldDescriptor.Type.STRING && origin == Origin.CLIENT && !in.isUtf8(end)) {
             throw new MalformedException("field " + field.name + " is not valid UTF-8");
         }
         isCanonical &= end > start || !field.omitsZero;

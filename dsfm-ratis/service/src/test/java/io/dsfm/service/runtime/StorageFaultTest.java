@@ -96,7 +96,7 @@ class StorageFaultTest {
     @Test
     void aStoreThatCrossedClassLoadersIsNotWrappedAgain() {
         var exported = StoreBridge.export(stores.get(0));
-        Function<@Nullable Object[], @Nullable Object> foreign = exported::apply;
+        Function<@Nullable Object[], @Nullable Object> foreign = exported.andThen(result -> result);
 
         assertThat(StoreBridge.export(StoreBridge.importStore(foreign))).isSameAs(foreign);
         assertThat(StoreBridge.importStore(exported)).isSameAs(stores.get(0));

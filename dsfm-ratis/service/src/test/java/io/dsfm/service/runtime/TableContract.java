@@ -232,7 +232,7 @@ public abstract class TableContract {
         assertThat(driver.snapshot()).isEqualTo(snapshotOf(model));
     }
 
-    private void snapshotDuringWrites(Random random, TreeMap<Long, String> model) throws IOException {
+    private void snapshotDuringWrites(Random random, NavigableMap<Long, String> model) throws IOException {
         byte[] expected = snapshotOf(model);
         Freezable.View view = driver.freeze();
         transact(random, model);
@@ -251,7 +251,7 @@ public abstract class TableContract {
         view.release();
     }
 
-    private void transact(Random random, TreeMap<Long, String> model) {
+    private void transact(Random random, NavigableMap<Long, String> model) {
         TreeMap<Long, String> draft = new TreeMap<>(model);
         boolean isRejected = random.nextInt(4) == 0;
         Probe.submit(driver, (probe, context) -> {
@@ -278,7 +278,7 @@ public abstract class TableContract {
     }
 
     /** Scans a range, and now and then writes the current row or one nearby. */
-    private static void scan(Random random, Table<Long, Note> table, TreeMap<Long, String> model) {
+    private static void scan(Random random, Table<Long, Note> table, NavigableMap<Long, String> model) {
         long from = key(random);
         long end = from + random.nextInt(KEY_COUNT / 4);
         boolean isReversed = random.nextBoolean();
@@ -299,7 +299,7 @@ public abstract class TableContract {
         assertThat(rows.hasNext()).isFalse();
     }
 
-    private static void write(Random random, long key, Table<Long, Note> table, TreeMap<Long, String> model) {
+    private static void write(Random random, long key, Table<Long, Note> table, NavigableMap<Long, String> model) {
         if (random.nextInt(3) == 0) {
             assertThat(table.delete(key)).isEqualTo(model.remove(key) != null);
         } else {
@@ -310,7 +310,7 @@ public abstract class TableContract {
     }
 
     private static long key(Random random) {
-        return random.nextInt(KEY_COUNT) - KEY_COUNT / 2;
+        return (long) random.nextInt(KEY_COUNT) - KEY_COUNT / 2;
     }
 
     private static byte[] snapshotOf(Map<Long, String> model) throws IOException {
