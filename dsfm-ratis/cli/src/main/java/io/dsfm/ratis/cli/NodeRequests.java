@@ -200,8 +200,24 @@ final class NodeRequests {
                         ExitCode.USAGE, "no such node: found '" + node + "'; accepted: one of " + members));
     }
 
-    /** Returns the application that the group runs, retrying until a node answers or the deadline passes. */
+    /** Returns the application that the group runs. */
     static String application(GroupOptions group) throws ConfigException, CommandException {
+        return anyStatus(group).getApplication();
+    }
+
+    /** Returns the active version. It prefers the leader's answer, since a follower may not have switched yet. */
+    static int activeVersion(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
+        Request<Status> ofLeader =
+                client -> client.glance().thenApply(status -> status.getRole().equals("LEADER") ? status : null);
+        // A hung node must not use up the whole deadline.
+        Status leader = ask(group.nodes(), group, group.left().dividedBy(4).plusMillis(1), ofLeader, true)
+                .get(0)
+                .value();
+        return (leader == null ? anyStatus(group) : leader).getSpecificationVersion();
+    }
+
+    /** Returns the status of any node, retrying until one answers or the deadline passes. */
+    private static Status anyStatus(GroupOptions group) throws ConfigException, CommandException {
         try {
             List<NodeAnswer<Status>> before = List.of();
             while (true) {
@@ -209,7 +225,7 @@ final class NodeRequests {
                 List<NodeAnswer<Status>> answers = ask(group.nodes(), group, group.left(), NodeClient::glance, true);
                 Status first = answers.get(0).value();
                 if (first != null) {
-                    return first.getApplication();
+                    return first;
                 }
                 if (GroupLeader.isOver(group)) {
                     // The deadline may have cut the last attempt short, which would hide a reason such as an expired

@@ -42,7 +42,7 @@ final class QueryCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-        TextFormat format = text.format(group);
+        TextFormat format = text.requestFormat(group);
         byte[] query = parse(format);
         if (from != null) {
             DatedAnswer answer = ask(from, query);

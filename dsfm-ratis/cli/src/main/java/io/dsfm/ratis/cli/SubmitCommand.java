@@ -56,7 +56,7 @@ final class SubmitCommand extends GroupCommand {
     public Integer call() throws Exception {
         long id = clientId == null ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : clientId;
         options(id, group.deadline()); // validates the options before connecting
-        TextFormat format = text.format(group);
+        TextFormat format = text.requestFormat(group);
         ResultText resultText = new ResultText(format, text.json());
         boolean lines = words.equals(List.of(STANDARD_INPUT));
         byte[] input = lines ? new byte[0] : parse(format, String.join(" ", words));

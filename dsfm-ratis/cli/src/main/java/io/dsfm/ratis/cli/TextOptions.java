@@ -10,6 +10,8 @@ import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.stream.Collectors;
@@ -44,21 +46,47 @@ final class TextOptions {
      * path or in the configuration, because it can also format the results of older versions.
      */
     TextFormat format(GroupOptions group) throws ConfigException, CommandException {
+        return hexadecimal ? TextFormat.HEXADECIMAL : newest(builds(group)).textFormat();
+    }
+
+    /**
+     * Like {@link #format}, for a command that sends a request. Builds with a schema have one format per version, and a
+     * shadow's may be incompatible, so this picks the active version if there is a choice.
+     */
+    TextFormat requestFormat(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
         if (hexadecimal) {
             return TextFormat.HEXADECIMAL;
         }
+        List<StateMachineProvider> builds = builds(group);
+        StateMachineProvider newest = newest(builds);
+        if (builds.stream().allMatch(build -> build.specificationVersion() == newest.specificationVersion())
+                || newest.schema().length == 0) {
+            return newest.textFormat();
+        }
+        int active = NodeRequests.activeVersion(group);
+        return builds.stream()
+                .filter(build -> build.specificationVersion() == active)
+                .findFirst()
+                .orElse(newest)
+                .textFormat();
+    }
+
+    private static StateMachineProvider newest(List<StateMachineProvider> builds) {
+        return Collections.max(builds, Comparator.comparingInt(StateMachineProvider::specificationVersion));
+    }
+
+    /** Returns the application's providers, at least one. */
+    private List<StateMachineProvider> builds(GroupOptions group) throws ConfigException, CommandException {
         String name = application == null ? ofGroup(group) : application;
         List<StateMachineProvider> providers = providers();
         NodeConfig config = group.config();
         if (config != null && config.application().equals(name)) {
             providers.addAll(inJars(config));
         }
-        TextFormat format = providers.stream()
+        List<StateMachineProvider> builds = providers.stream()
                 .filter(provider -> provider.application().equals(name))
-                .reduce((one, other) -> other.specificationVersion() > one.specificationVersion() ? other : one)
-                .map(StateMachineProvider::textFormat)
-                .orElse(null);
-        if (format == null) {
+                .toList();
+        if (builds.isEmpty()) {
             String accepted = providers.isEmpty()
                     ? "its jar on the class path, which has no application"
                     : providers.stream()
@@ -71,7 +99,7 @@ final class TextOptions {
                     "application '" + name + "' is not on the class path; accepted: --hex for raw bytes; or " + accepted
                             + " (DSFM_CLASSPATH adds jars)");
         }
-        return format;
+        return builds;
     }
 
     /** Loads the providers on the class path. All variants of one version are assumed to share a format. */

@@ -88,7 +88,7 @@ final class MessageParser {
         OneofDescriptor oneof = field.getRealContainingOneof();
         if (oneof != null && message.hasOneof(oneof)) {
             throw new IllegalArgumentException("field '" + path + "' excludes '"
-                    + message.getOneofFieldDescriptor(oneof).getJsonName() + "', accepted: one of "
+                    + message.getOneofFieldDescriptor(oneof).getName() + "', accepted: one of "
                     + names(oneof.getFields()));
         }
         if (field.isMapField()) {
@@ -164,10 +164,10 @@ final class MessageParser {
     private static FieldDescriptor field(Descriptor type, String name, String path) {
         List<FieldDescriptor> fields = type.getFields();
         return fields.stream()
-                .filter(field -> field.getJsonName().equals(name))
+                .filter(field -> field.getName().equals(name))
                 .findFirst()
                 .or(() -> fields.stream()
-                        .filter(field -> field.getName().equals(name))
+                        .filter(field -> field.getJsonName().equals(name))
                         .findFirst())
                 .orElseThrow(() -> new IllegalArgumentException("unknown field '" + path + "' in " + type.getName()
                         + ", accepted: " + (fields.isEmpty() ? "no fields" : names(fields))));
@@ -210,7 +210,7 @@ final class MessageParser {
     }
 
     private static String names(List<FieldDescriptor> fields) {
-        return fields.stream().map(FieldDescriptor::getJsonName).collect(Collectors.joining(", "));
+        return fields.stream().map(FieldDescriptor::getName).collect(Collectors.joining(", "));
     }
 
     private static String child(String path, String name) {

@@ -20,7 +20,7 @@ import java.util.List;
 
 /**
  * Converts messages to Protobuf's JSON mapping. Unlike {@code JsonFormat}, it shows zero values and unknown fields,
- * quotes only those 64-bit numbers that JavaScript would round, and accepts every message.
+ * uses the names in the .proto file, quotes only those 64-bit numbers that JavaScript would round, and accepts every message.
  */
 final class MessagePrinter {
 
@@ -60,13 +60,13 @@ final class MessagePrinter {
         JsonObject object = new JsonObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
             if (field.isMapField()) {
-                object.add(field.getJsonName(), map(field, (List<?>) message.getField(field), depth));
+                object.add(field.getName(), map(field, (List<?>) message.getField(field), depth));
             } else if (field.isRepeated()) {
                 JsonArray array = new JsonArray();
                 ((List<?>) message.getField(field)).forEach(element -> array.add(value(field, element, depth)));
-                object.add(field.getJsonName(), array);
+                object.add(field.getName(), array);
             } else if (!field.hasPresence() || message.hasField(field)) {
-                object.add(field.getJsonName(), value(field, message.getField(field), depth));
+                object.add(field.getName(), value(field, message.getField(field), depth));
             }
         }
         addUnknown(object, message.getUnknownFields().toByteString());

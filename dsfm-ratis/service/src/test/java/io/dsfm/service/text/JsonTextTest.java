@@ -80,7 +80,7 @@ final class JsonTextTest {
             Put {"count": 1, "count": 2}           | duplicate field 'count'
             Put {"big_number": 1, "bigNumber": 2}  | duplicate field 'bigNumber'
             Put {"byNumber": {"1": {}, "1.0": {}}} | duplicate key 'byNumber.1.0'
-            Put {"child": {"txt": ""}}             | unknown field 'child.txt' in Wide, accepted: bigNumber, text,
+            Put {"child": {"txt": ""}}             | unknown field 'child.txt' in Wide, accepted: big_number, text,
             Put {"count": 1.5}                     | 'count': value=1.5, accepted: an integer from -2147483648 to 2147483647
             Put {"count": 2147483648}              | 'count': value=2147483648
             Put {"count": 1e999999999}             | 'count': value=1e999999999
@@ -208,9 +208,9 @@ final class JsonTextTest {
         assertThat(SHAPES.formatEventType(type)).isEqualTo("Wide");
         assertThat(List.of("Wide", "shapes.Wide", Integer.toString(type)))
                 .allMatch(name -> SHAPES.parseEventType(name) == type);
-        assertThat(SHAPES.formatEvent(type, view(event))).startsWith("Wide {\"bigNumber\": 5, \"text\": \"\"");
+        assertThat(SHAPES.formatEvent(type, view(event))).startsWith("Wide {\"big_number\": 5, \"text\": \"\"");
         assertThat(SHAPES.eventFields(type, view(event)))
-                .containsAllEntriesOf(Map.of("numbers", List.of(-1), "ratio", 0.1, "bigNumber", 5L, "real", "NaN"));
+                .containsAllEntriesOf(Map.of("numbers", List.of(-1), "ratio", 0.1, "big_number", 5L, "real", "NaN"));
         assertThatThrownBy(() -> SHAPES.parseEventType("Wid"))
                 .hasMessageEndingWith("accepted: Narrow, Wide, 0 to 65535");
     }
