@@ -97,6 +97,7 @@
                             <goal>copy</goal>
                         </goals>
                         <configuration>
+                            <skip>${skipTests}</skip>
                             <outputDirectory>${project.build.directory}/older</outputDirectory>
                             <stripVersion>true</stripVersion>
                             <artifactItems>
