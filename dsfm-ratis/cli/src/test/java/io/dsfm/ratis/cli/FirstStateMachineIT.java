@@ -40,6 +40,9 @@ final class FirstStateMachineIT {
                         read -r _ status _ <&3 && [[ $status == 200 ]]
                 ); do sleep 0.2; done
             done""";
+    /** Where a reader would repeat the command. */
+    private static final String AWAIT_SHADOWS =
+            "for i in {1..30}; do ./dsfm activate --dry-run 2 >/dev/null 2>&1 && break; sleep 1; done";
 
     @TempDir
     private Path directory;
@@ -140,6 +143,8 @@ final class FirstStateMachineIT {
         for (Command command : listed) {
             if (command.line().startsWith("./dsfm transfer")) {
                 commands.add(new Command(AWAIT_ALL_NODES, List.of()));
+            } else if (command.line().equals("./dsfm activate 2")) {
+                commands.add(new Command(AWAIT_SHADOWS, List.of()));
             }
             commands.add(command);
         }
