@@ -1,8 +1,5 @@
 package io.dsfm.service.store;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +12,11 @@ final class Branch extends Node {
     /** Room for the moment between a merge with a full sibling and the split that follows it. */
     private static final int CAPACITY = CHILDREN_MAX + CHILDREN_MIN;
 
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final byte[] LOWEST = {};
 
     private int count;
 
-    /** The first eight bytes of each separator. They decide most comparisons without a further cache miss. */
+    /** The prefix of each separator. They decide most comparisons without a further cache miss. */
     private final long[] prefixes = new long[CAPACITY];
 
     /** The first one is never compared: the parent has checked that bound. */
@@ -118,32 +114,30 @@ final class Branch extends Node {
 
     /** Returns the slot of the child whose range holds the key. */
     private int search(byte[] key) {
-        long prefix = prefix(key);
-        int low = 1;
+        long prefix = KeyPrefix.of(key);
+        // Compiles to conditional moves. A jump would be mispredicted at every other step.
+        int below = 0;
+        for (int left = count; left > 1; left -= left / 2) {
+            int slot = below + left / 2;
+            below = prefixes[slot] < prefix ? slot : below;
+        }
+        return below + 1 < count && prefixes[below + 1] == prefix
+                ? searchAmongEqualPrefixes(key, prefix, below)
+                : below;
+    }
+
+    private int searchAmongEqualPrefixes(byte[] key, long prefix, int below) {
+        int low = below + 1;
         int high = count - 1;
         while (low <= high) {
             int slot = (low + high) >>> 1;
-            long other = prefixes[slot];
-            if (other < prefix || (other == prefix && Arrays.compareUnsigned(separators[slot], key) <= 0)) {
+            if (prefixes[slot] == prefix && Arrays.compareUnsigned(separators[slot], key) <= 0) {
                 low = slot + 1;
             } else {
                 high = slot - 1;
             }
         }
         return low - 1;
-    }
-
-    /** The first eight bytes, padded with zeros, as a number whose signed order is that of the keys. */
-    private static long prefix(byte[] key) {
-        long prefix = 0;
-        if (key.length >= Long.BYTES) {
-            prefix = (long) LONG.get(key, 0);
-        } else {
-            for (int i = 0; i < key.length; i++) {
-                prefix |= (key[i] & 0xFFL) << (Long.SIZE - Byte.SIZE * (i + 1));
-            }
-        }
-        return prefix ^ Long.MIN_VALUE;
     }
 
     private Node writableChild(int slot, Generations generations) {
@@ -170,7 +164,7 @@ final class Branch extends Node {
 
     private void insert(int slot, byte[] separator, Node child) {
         move(this, slot, slot + 1, count - slot);
-        prefixes[slot] = prefix(separator);
+        prefixes[slot] = KeyPrefix.of(separator);
         separators[slot] = separator;
         children[slot] = child;
         count++;

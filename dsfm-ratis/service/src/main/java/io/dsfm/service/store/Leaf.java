@@ -15,6 +15,7 @@ final class Leaf extends Node {
     /** Longer values are kept by reference, so that writing their neighbours does not copy them. */
     private static final int PACKED_VALUE_MAX_BYTES = 256;
 
+    private static final int CACHE_LINE_BYTES = 64;
     private static final byte[] EMPTY = {};
 
     private int count;
@@ -42,6 +43,7 @@ final class Leaf extends Node {
 
     @Override
     byte @Nullable [] get(byte[] key) {
+        prefetch();
         int row = search(key);
         return row < 0 ? null : value(row);
     }
@@ -113,13 +115,36 @@ final class Leaf extends Node {
         append((Leaf) right, 0);
     }
 
+    /**
+     * Reads from every cache line, so that the misses overlap. A binary search would wait for them one after the other.
+     * Java has no prefetch instruction, and the JIT compiler removes reads whose result is unused.
+     */
+    private void prefetch() {
+        int bits = 0;
+        for (int i = 0; i < offsets.length; i += CACHE_LINE_BYTES / Integer.BYTES) {
+            bits |= offsets[i];
+        }
+        for (int i = 0; i < Math.min(bytes.length, WEIGHT_MAX_BYTES); i += CACHE_LINE_BYTES) {
+            bits += bytes[i] & 1;
+        }
+        if (bits < 0) {
+            throw new IllegalStateException("a leaf has a negative offset");
+        }
+    }
+
     /** Returns the key's row, or the complement of the row at which to insert it. */
     private int search(byte[] key) {
+        long prefix = KeyPrefix.of(key);
         int low = 0;
         int high = count - 1;
         while (low <= high) {
             int row = (low + high) >>> 1;
-            int order = Arrays.compareUnsigned(bytes, offsets[2 * row], offsets[2 * row + 1], key, 0, key.length);
+            int start = offsets[2 * row];
+            int end = offsets[2 * row + 1];
+            int order = Long.compare(KeyPrefix.of(bytes, start, end), prefix);
+            if (order == 0) {
+                order = Arrays.compareUnsigned(bytes, start, end, key, 0, key.length);
+            }
             if (order == 0) {
                 return row;
             }
