@@ -30,6 +30,7 @@ public final class LedgerBench {
     }
 
     /** What both commands need from the command line. */
+    @Command
     static final class Common {
 
         @Spec(Spec.Target.MIXEE)
