@@ -61,7 +61,7 @@
 
     <profiles>
         <profile>
-            <!-- The launcher's build only compiles, so one platform's jar is enough: 7 MB instead of 92. The file
+            <!-- The launcher's build only compiles, so the jar for Linux is enough: 32 MB instead of 92. The file
                  condition keeps the profile off in projects that depend on this artifact. -->
             <id>compile-only</id>
             <activation>

@@ -8,7 +8,7 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
 /**
- * Loads RocksDB's native library, once per class loader. By itself, RocksDB would leave a copy in the temporary
+ * Loads RocksDB's native library, once per class loader. By default, RocksDB would leave a copy in the temporary
  * directory after every crash. Here the copy is deleted as soon as it is loaded.
  */
 final class NativeLibrary {

@@ -21,7 +21,7 @@ final class Leaf extends Node {
     private int count;
     private byte[] bytes = EMPTY;
 
-    /** Row {@code i} has its key at {@code offsets[2i]} and its value at {@code offsets[2i+1]}; it ends at the next. */
+    /** Row {@code i} has its key at {@code offsets[2i]} and its value at {@code offsets[2i+1]}, up to the next row. */
     private int[] offsets = {0};
 
     /** The values that are not packed, by row. Null until there is one; then it has room for as many rows as offsets. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Named tables that map keys to values, in unsigned lexicographic key order. A table that was never written is empty. A
  * store is not durable: a node rebuilds it from a snapshot and the log.
  *
- * <p>Only JDK types cross this interface, because another version's class loader may take a store over. Nobody modifies
+ * <p>Only JDK types cross this interface, because another version's class loader may take a store over. Neither side modifies
  * an array after passing or receiving it.
  *
  * <p>Threading: one thread at a time. A frozen view may be read on another thread meanwhile.

@@ -9,7 +9,9 @@ import io.dsfm.ratis.harness.load.LoadGenerator;
 import io.dsfm.ratis.harness.load.Measurement;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 final class LedgerGroup implements AutoCloseable {
 
     private static final int NODES = 3;
+    private static final int OPENS_IN_FLIGHT = 16;
     private static final int HEAP_MEGABYTES = 1024;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -39,9 +42,14 @@ final class LedgerGroup implements AutoCloseable {
 
     void openAccounts(int count) {
         cluster.awaitLeader(TIMEOUT);
+        Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
         for (; accounts < count; accounts += Requests.ACCOUNTS_PER_OPEN) {
-            client.submit(requests.open()).join();
+            if (inFlight.size() == OPENS_IN_FLIGHT) {
+                inFlight.removeFirst().join();
+            }
+            inFlight.add(client.submit(requests.open()));
         }
+        inFlight.forEach(CompletableFuture::join);
     }
 
     /** Returns the transfers per second in a closed loop. */
