@@ -82,11 +82,10 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
     @Test
     void aTruncatedFallbackHoldsNothingUp() throws Exception {
         log.entries.remove(3L);
-        submit(2, 2, 1);
+        add(new InputBatch(2, 2, 2, List.of(), new byte[0])); // no outcome takes the fallback's position
         execution.onCommitted(new EntryId(2, 2));
 
-        eventually("the replacement is released", () -> releasedSequence() == 1);
-        eventually("and acknowledged", () -> execution.executed().equals(new EntryId(2, 2)));
+        eventually("the replacement is acknowledged", () -> execution.executed().equals(new EntryId(2, 2)));
         assertThat(execution.release().queryHere(new byte[0])).succeedsWithin(PATIENCE);
     }
 }
