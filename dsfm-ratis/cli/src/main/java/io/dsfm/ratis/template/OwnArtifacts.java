@@ -25,7 +25,7 @@ final class OwnArtifacts {
 
     /** Whether this program runs from the shaded jars. */
     static boolean isShaded() {
-        return OwnArtifacts.class.getResource("/io/dsfm/shaded/log/ProgramLog.class") != null;
+        return OwnArtifacts.class.getResource("/io/dsfm/shaded/io/netty/util/Version.class") != null;
     }
 
     /** Returns the POM of a module, given its directory with a trailing slash, or the empty string for the root. */
