@@ -24,6 +24,7 @@ import io.dsfm.ratis.proto.Leader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -92,6 +93,25 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         awaitPublished(taking);
 
         assertThat(taking.join().stored().index()).isGreaterThanOrEqualTo(280);
+    }
+
+    @Test
+    void anInterruptedCheckDoesNotMarkASnapshotAsDamaged() throws Exception {
+        Snapshots snapshots = snapshots();
+        openSession();
+        awaitExecuted(1);
+        CompletableFuture<Snapshots.Taken> taking = snapshots.take();
+        execution.onCommitted(new EntryId(1, 1));
+        awaitPublished(taking);
+
+        Thread.currentThread().interrupt();
+        try {
+            assertThatThrownBy(store::findNewest).isInstanceOf(ClosedByInterruptException.class);
+        } finally {
+            Thread.interrupted();
+        }
+
+        assertThat(store.findNewest()).isEqualTo(taking.join().stored());
     }
 
     @Test

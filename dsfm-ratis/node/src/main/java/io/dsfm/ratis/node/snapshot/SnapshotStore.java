@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.disk.DeferredDeletion;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -143,8 +144,8 @@ public final class SnapshotStore implements StateMachineStorage {
                 latest =
                         info(stored, MD5FileUtil.computeMd5ForFile(stored.file().toFile()));
                 return stored;
-            } catch (FileSystemException e) {
-                throw e; // a file that cannot be opened is not necessarily damaged
+            } catch (FileSystemException | ClosedByInterruptException e) {
+                throw e; // a file that cannot be opened, or whose reader is interrupted, is not necessarily damaged
             } catch (IOException e) {
                 Path renamed = stored.file().resolveSibling(stored.file().getFileName() + DAMAGED_SUFFIX);
                 Files.move(stored.file(), renamed, StandardCopyOption.REPLACE_EXISTING);
