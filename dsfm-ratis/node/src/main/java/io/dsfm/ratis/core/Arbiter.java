@@ -337,9 +337,10 @@ public class Arbiter {
         return ruling == FallbackRuling.ACCEPT && isUnanimous;
     }
 
-    /** Whether the next result is held up by a fallback. */
+    /** Whether the next result is held up by a fallback, and not by a lack of agreeing instances. */
     public boolean isAtFallback() {
-        return ring.at(decided + 1).fallback(isTrusted) != null;
+        OutcomeSet next = ring.at(decided + 1);
+        return next.fallback(isTrusted) != null && chooser.choose(next) >= 0;
     }
 
     /**

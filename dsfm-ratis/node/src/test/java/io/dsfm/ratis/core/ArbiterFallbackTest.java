@@ -104,6 +104,20 @@ final class ArbiterFallbackTest implements ArbiterEffects {
         assertThat(effects).containsExactly("1 FAILED", "result 1");
     }
 
+    /** Rebuilt instances wait while a fallback is the obstacle, and this one needs them. */
+    @Test
+    void aFallbackThatLacksAgreeingInstancesIsNotTheObstacle() {
+        ruling = FallbackRuling.WAIT;
+        Arbiter arbiter = arbiter(2, "agree:2");
+        arbiter.offer(0, fallback(1), 0);
+        arbiter.offer(1, fallback(1), 0);
+        assertThat(arbiter.isAtFallback()).isTrue();
+
+        arbiter.onUntrusted(1, QuarantineReason.LOST);
+
+        assertThat(arbiter.isAtFallback()).isFalse();
+    }
+
     @Test
     void aStalledInstanceIsNotAwaitedForEver() {
         Arbiter arbiter = arbiter(2, "earliest");
