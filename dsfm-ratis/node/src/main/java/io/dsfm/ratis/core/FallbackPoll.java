@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *       has succeeded.
  *   <li>Otherwise they accept it once a quorum has answered and no voter is awaited. A voter is awaited for
  *       {@link #WAIT_NANOS}. One that misses this deadline is skipped for {@link #SKIP_NANOS}, or until it has caught
- *       up. The leader does not wait for an unreachable voter.
+ *       up. The leader does not wait for an unreachable voter. A voter that is
+ *       {@linkplain FallbackVerdict#CATCHING_UP catching up} does not count towards the quorum.
  * </ol>
  *
  * <p>Each voter has at most one request in flight, which carries a batch of questions.
@@ -142,7 +143,7 @@ public final class FallbackPoll {
     public void onReply(Request request, List<FallbackVerdict> verdicts, long nowNanos) {
         Voter voter = voter(request.voter());
         voter.isAsked = false;
-        voter.isSkipped &= verdicts.contains(FallbackVerdict.NOT_YET);
+        voter.isSkipped &= verdicts.stream().anyMatch(FallbackVerdict::isPending);
         for (int i = 0; i < verdicts.size(); i++) {
             record(request.voter(), request.questions().get(i), new Answer(verdicts.get(i), nowNanos));
         }
@@ -198,7 +199,7 @@ public final class FallbackPoll {
         return switch (Objects.requireNonNullElse(first.verdictOf(leader), FallbackVerdict.NOT_YET)) {
             case ACCEPTED -> FallbackRuling.ACCEPT;
             case SUCCEEDED -> FallbackRuling.REJECT;
-            case NOT_YET, FAILED -> FallbackRuling.WAIT;
+            case NOT_YET, CATCHING_UP, FAILED -> FallbackRuling.WAIT;
             case UNKNOWN -> null;
         };
     }
@@ -213,7 +214,7 @@ public final class FallbackPoll {
                 return FallbackRuling.REJECT;
             }
             boolean isSelf = node.equals(group.self());
-            reached += isSelf || verdict != null ? 1 : 0;
+            reached += isSelf || verdict != null && verdict != FallbackVerdict.CATCHING_UP ? 1 : 0;
             isWaiting |= !isSelf && !hasAnswered(first, node) && isAwaited(first, node, isLeader, nowNanos);
         }
         return isWaiting || reached * 2 <= group.voters().size() ? FallbackRuling.WAIT : FallbackRuling.ACCEPT;
@@ -221,7 +222,7 @@ public final class FallbackPoll {
 
     private static boolean hasAnswered(Undecided first, String node) {
         FallbackVerdict verdict = first.verdictOf(node);
-        return verdict != null && verdict != FallbackVerdict.NOT_YET;
+        return verdict != null && !verdict.isPending();
     }
 
     private boolean isAwaited(Undecided first, String node, boolean isLeader, long nowNanos) {

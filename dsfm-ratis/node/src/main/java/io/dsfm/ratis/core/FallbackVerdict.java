@@ -11,7 +11,9 @@ public enum FallbackVerdict {
     /** The node has made the fallback its result. */
     ACCEPTED(3),
     /** The input has an ordinary result. */
-    SUCCEEDED(4);
+    SUCCEEDED(4),
+    /** Like {@link #NOT_YET}, from a node that will know, about an input whose result may have been released already. */
+    CATCHING_UP(5);
 
     private final byte code;
 
@@ -34,8 +36,13 @@ public enum FallbackVerdict {
         return UNKNOWN;
     }
 
+    /** Whether the node has yet to get to the input. */
+    public boolean isPending() {
+        return this == NOT_YET || this == CATCHING_UP;
+    }
+
     /** Whether an asker needs no further answer. One that follows this node as its leader needs the decision. */
     public boolean isFinal(boolean isDecisionNeeded) {
-        return this != NOT_YET && !(this == FAILED && isDecisionNeeded);
+        return !isPending() && !(this == FAILED && isDecisionNeeded);
     }
 }

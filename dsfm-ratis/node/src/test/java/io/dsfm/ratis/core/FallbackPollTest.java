@@ -86,6 +86,19 @@ final class FallbackPollTest {
     }
 
     @Test
+    void aVoterThatIsCatchingUpDoesNotMakeAQuorum() {
+        open(1);
+        poll.onFailure(take("b"), nowNanos);
+        reply("c", FallbackVerdict.CATCHING_UP);
+        nowNanos += SKIP_NANOS;
+        assertThat(rule(1)).isEqualTo(WAIT);
+
+        reply("c", SUCCEEDED);
+
+        assertThat(rule(1)).isEqualTo(REJECT);
+    }
+
+    @Test
     void aSilentVoterDelaysOneFallbackAndIsAwaitedAgainLater() {
         open(1);
         reply("b", FAILED);

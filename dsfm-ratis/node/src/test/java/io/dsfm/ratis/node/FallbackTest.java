@@ -191,6 +191,37 @@ final class FallbackTest extends ReplayedGroup {
         assertThat(released("n1") + released("n2")).isZero();
     }
 
+    /** The paused follower stands for one that is restoring a snapshot or replaying its log. */
+    @Test
+    void aFallbackDoesNotReplaceALostLeadersResultWhileTheOtherFollowerIsLate() throws Exception {
+        prepare("broken", "plain", "other");
+        group.with(NodeConfig.Release.COMMITTED).start();
+        lead("n2");
+        Instance broken = execution("n1").instances().get(0);
+        Instance late = execution("n3").instances().get(0);
+        try (GroupClient client = group.client()) {
+            assertThat(count(client, "good")).isEqualTo(1);
+            group.digestsAt(1);
+            broken.pause();
+            late.pause();
+            assertThat(count(client, "stumble")).isEqualTo(2);
+            long index = execution("n2").release().released().index();
+            for (String node : List.of("n1", "n3")) {
+                eventually(node + " has the entry", () -> execution(node).feed().lastIndex() >= index);
+            }
+            group.die("n2");
+            broken.resume();
+            eventually("n1 has failed", () -> broken.fallbacks() == 1);
+
+            Thread.sleep(2_000); // well past the deadline for late voters
+            late.resume();
+
+            eventually("n1 loses", () -> !execution("n1").isFit() || released("n1") > 1);
+            assertThat(released("n1")).isEqualTo(1);
+            assertThat(count(client, "good")).isEqualTo(3);
+        }
+    }
+
     /** No checkpoint follows the input, and the others restart from snapshots that include it. */
     @Test
     void aFallbackLosesToStoredResultsAfterTheWholeGroupHasRestarted() throws Exception {

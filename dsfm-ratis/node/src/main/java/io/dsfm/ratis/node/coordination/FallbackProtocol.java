@@ -67,8 +67,33 @@ final class FallbackProtocol implements FallbackPeers {
                 .release()
                 .fallbacks()
                 .answer(ask.questions(), ask.isDecisionNeeded())
+                .thenApply(verdicts -> withCatchingUp(from, ask.questions(), verdicts))
                 .thenCompose(verdicts -> withStoredResults(ask.questions(), verdicts))
                 .thenApply(FallbackMessages::encode);
+    }
+
+    /**
+     * Keeps the asker from overruling, in this node's absence, a result that another leader may have released. A node that
+     * lacks the entry or is halted cannot promise an answer: the asker may have to decide before it can be elected.
+     */
+    private List<FallbackVerdict> withCatchingUp(String from, List<Question> questions, List<FallbackVerdict> known) {
+        boolean isStarting = !log.isStarted() || execution.isRestoring();
+        boolean isFromLeader = log.isStarted() && from.equals(log.leaderId());
+        List<FallbackVerdict> verdicts = new ArrayList<>(known);
+        for (int i = 0; i < questions.size(); i++) {
+            Question question = questions.get(i);
+            if (isFromLeader && question.term() == log.term()) {
+                continue; // the asker's own entry
+            }
+            boolean isCatchingUp = isStarting
+                    || known.get(i) == FallbackVerdict.NOT_YET
+                            && !execution.release().isHalted()
+                            && execution.feed().termAt(question.index()) == question.term();
+            if (isCatchingUp) {
+                verdicts.set(i, FallbackVerdict.CATCHING_UP);
+            }
+        }
+        return verdicts;
     }
 
     /**
