@@ -129,7 +129,7 @@ final class FallbackTest extends ReplayedGroup {
             for (int late = 0; late < 2; late++) {
                 Instance held = execution(group.awaitLeader()).instances().get(late);
                 Instance other = execution(group.awaitLeader()).instances().get(1 - late);
-                long sequence = late + 2;
+                long sequence = late + 2L;
                 held.pause();
                 CompletableFuture<Result> result = client.submit(input("stumble"));
                 eventually("the other instance is done", () -> other.progress().sequence() == sequence);

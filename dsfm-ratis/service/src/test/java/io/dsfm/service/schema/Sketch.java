@@ -4,7 +4,6 @@ import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -95,7 +94,7 @@ public final class Sketch {
         if (Character.isUpperCase(type.charAt(0))) {
             field.setTypeName(type);
         } else {
-            field.setType(Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)));
+            field.setType(FieldDescriptorProto.Type.valueOf("TYPE_" + type.toUpperCase(Locale.ROOT)));
         }
         if (first.equals("required")) {
             file.setSyntax("proto2");
