@@ -2,6 +2,8 @@ package io.dsfm.ratis.ledger;
 
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -43,9 +45,11 @@ public final class LedgerBench {
         void requirePositiveOptions() {
             for (OptionSpec option : spec.options()) {
                 Object value = option.getValue();
-                if (value instanceof Integer number && number <= 0) {
-                    throw new ParameterException(
-                            spec.commandLine(), option.longestName() + " is " + number + "; accepted: 1 or more");
+                for (Object each : value instanceof List<?> list ? list : Collections.singleton(value)) {
+                    if (each instanceof Integer number && number <= 0) {
+                        throw new ParameterException(
+                                spec.commandLine(), option.longestName() + " is " + number + "; accepted: 1 or more");
+                    }
                 }
             }
         }

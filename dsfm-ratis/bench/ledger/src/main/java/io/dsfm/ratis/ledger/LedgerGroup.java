@@ -26,14 +26,12 @@ final class LedgerGroup implements AutoCloseable {
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final Requests requests;
-    private final int window;
     private final LocalCluster cluster;
     private final GroupClient client;
     private int accounts;
 
     LedgerGroup(String application, String variant, Requests requests, Path directory, int window) {
         this.requests = requests;
-        this.window = window;
         ClusterOptions options =
                 ClusterOptions.of(application, directory, Collections.nCopies(NODES, List.of(variant)));
         cluster = LocalCluster.start(options.withHeapMegabytes(HEAP_MEGABYTES));
@@ -53,8 +51,9 @@ final class LedgerGroup implements AutoCloseable {
     }
 
     /** Returns the transfers per second in a closed loop. */
-    double measure(Duration time) throws InterruptedException {
-        Measurement measured = new LoadGenerator(this::transfer, TIMEOUT, 1, LoadClock.SYSTEM).closedLoop(window, time);
+    double measure(int inFlight, Duration time) throws InterruptedException {
+        Measurement measured =
+                new LoadGenerator(this::transfer, TIMEOUT, 1, LoadClock.SYSTEM).closedLoop(inFlight, time);
         if (measured.failed() + measured.unanswered() > 0) {
             throw new IllegalStateException("transfers failed or were rejected: ledger=" + requests + ", failed="
                     + measured.failed() + ", unanswered=" + measured.unanswered());

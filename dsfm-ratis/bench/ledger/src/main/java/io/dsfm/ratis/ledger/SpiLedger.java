@@ -1,5 +1,7 @@
 package io.dsfm.ratis.ledger;
 
+import static io.dsfm.ratis.ledger.Balances.ABSENT;
+
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -14,16 +16,16 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.agrona.collections.Long2LongHashMap;
+import java.util.function.Supplier;
 
 /**
- * The baseline: {@link TableLedger} as an expert would write it on the SPI, with fixed-size messages, a primitive hash
- * map, an incremental digest and an undo log.
+ * The baseline: {@link TableLedger} written on the SPI, with fixed-size messages, an incremental digest and an undo log.
  */
 public final class SpiLedger implements StateMachine, Revertible {
 
     static final String APPLICATION = "spi-ledger";
-    static final String VARIANT = "spi";
+    static final String TREE = "tree";
+    static final String HASH = "hash";
     static final byte OPEN = 1;
     static final byte TRANSFER = 2;
     static final int OPEN_BYTES = 1 + Integer.BYTES + Long.BYTES;
@@ -34,20 +36,23 @@ public final class SpiLedger implements StateMachine, Revertible {
     private static final byte NOT_FOUND = 2;
     private static final byte INSUFFICIENT_FUNDS = 3;
     private static final int TRANSFERRED = 1;
-    private static final long ABSENT = Long.MIN_VALUE;
     private static final long NO_POINT = Long.MIN_VALUE;
 
     /** An account's balance before a write that followed the rollback point. */
     private record Undo(long point, long account, long cents) {}
 
-    private final Long2LongHashMap accounts = new Long2LongHashMap(ABSENT);
+    private final Supplier<Balances> emptyBalances;
     private final Deque<Undo> undoLog = new ArrayDeque<>();
     private final ByteBuffer event = ByteBuffer.allocate(3 * Long.BYTES);
     private final byte[] reply = new byte[1];
+    private Balances accounts;
     private long point = NO_POINT;
     private long digest;
 
-    private SpiLedger() {}
+    private SpiLedger(Supplier<Balances> emptyBalances) {
+        this.emptyBalances = emptyBalances;
+        this.accounts = emptyBalances.get();
+    }
 
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
@@ -96,7 +101,7 @@ public final class SpiLedger implements StateMachine, Revertible {
     }
 
     private long set(long account, long cents) {
-        long before = cents == ABSENT ? accounts.remove(account) : accounts.put(account, cents);
+        long before = accounts.set(account, cents);
         digest += hash(account, cents) - hash(account, before);
         return before;
     }
@@ -122,7 +127,7 @@ public final class SpiLedger implements StateMachine, Revertible {
     @Override
     public void restoreSnapshot(InputStream in) throws IOException {
         DataInputStream data = new DataInputStream(in);
-        accounts.clear();
+        accounts = emptyBalances.get();
         undoLog.clear();
         point = NO_POINT;
         digest = 0;
@@ -158,11 +163,7 @@ public final class SpiLedger implements StateMachine, Revertible {
         }
     }
 
-    /** Provides the only variant. */
-    public static final class Provider implements StateMachineProvider {
-
-        /** For {@link java.util.ServiceLoader}. */
-        public Provider() {}
+    abstract static class Provider implements StateMachineProvider {
 
         @Override
         public String application() {
@@ -170,18 +171,42 @@ public final class SpiLedger implements StateMachine, Revertible {
         }
 
         @Override
-        public String variant() {
-            return VARIANT;
-        }
-
-        @Override
         public int specificationVersion() {
             return 1;
+        }
+    }
+
+    /** Provides the ledger on {@link Balances.Tree}. */
+    public static final class OnTree extends Provider {
+
+        /** For {@link java.util.ServiceLoader}. */
+        public OnTree() {}
+
+        @Override
+        public String variant() {
+            return TREE;
         }
 
         @Override
         public StateMachine create() {
-            return new SpiLedger();
+            return new SpiLedger(Balances.Tree::new);
+        }
+    }
+
+    /** Provides the ledger on {@link Balances.Hash}. */
+    public static final class OnHash extends Provider {
+
+        /** For {@link java.util.ServiceLoader}. */
+        public OnHash() {}
+
+        @Override
+        public String variant() {
+            return HASH;
+        }
+
+        @Override
+        public StateMachine create() {
+            return new SpiLedger(Balances.Hash::new);
         }
     }
 }

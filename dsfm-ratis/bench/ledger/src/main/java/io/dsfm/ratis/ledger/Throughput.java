@@ -4,12 +4,15 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Compares two groups that stay up and take turns, so that other load on the machine affects both alike. */
+/** Compares groups that stay up and take turns, so that other load on the machine affects all alike. */
 @Command(name = "throughput", description = "Compares the group throughput of the ledger on tables and on the SPI.")
 final class Throughput implements Callable<Integer> {
 
@@ -22,51 +25,65 @@ final class Throughput implements Callable<Integer> {
     @Option(names = "--engine", defaultValue = "heap", description = "heap or disk.")
     LedgerBench.EngineName engine;
 
-    @Option(names = "--window", defaultValue = "1024", description = "Transfers in flight.")
-    int window;
+    @Option(names = "--window", defaultValue = "256,1024", split = ",", description = "Transfers in flight.")
+    List<Integer> windows;
 
-    @Option(names = "--warm-up", defaultValue = "45", description = "Seconds of load on each group before the rounds.")
+    @Option(names = "--warm-up", defaultValue = "40", description = "Seconds of load on each group before the rounds.")
     int warmUpSeconds;
 
-    @Option(names = "--rounds", defaultValue = "7", description = "Rounds; each measures both groups.")
+    @Option(names = "--rounds", defaultValue = "5", description = "Rounds; each measures every group.")
     int rounds;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Seconds per group and round.")
+    @Option(names = "--seconds", defaultValue = "4", description = "Seconds per group and round.")
     int seconds;
 
     @Override
     public Integer call() throws InterruptedException {
         common.requirePositiveOptions();
         PrintWriter out = common.out();
-        Path directory = LedgerBench.scratchDirectory();
-        out.printf("starting two groups of three nodes, with %,d accounts each%n", accounts);
-        try (LedgerGroup spi = new LedgerGroup(
-                        SpiLedger.APPLICATION, SpiLedger.VARIANT, Requests.SPI, directory.resolve("spi"), window);
-                LedgerGroup tables = new LedgerGroup(
-                        TableLedger.APPLICATION,
-                        engine.variant(),
-                        Requests.TABLES,
-                        directory.resolve("tables"),
-                        window)) {
-            spi.openAccounts(accounts);
-            tables.openAccounts(accounts);
-            out.printf("warming up for 2 x %d s%n", warmUpSeconds);
-            spi.measure(Duration.ofSeconds(warmUpSeconds));
-            tables.measure(Duration.ofSeconds(warmUpSeconds));
-
-            double[] percents = new double[rounds];
-            out.printf("round  SPI per s  tables per s  tables / SPI%n");
-            for (int round = 0; round < rounds; round++) {
-                double bySpi = spi.measure(Duration.ofSeconds(seconds));
-                double byTables = tables.measure(Duration.ofSeconds(seconds));
-                percents[round] = 100 * byTables / bySpi;
-                out.printf("%5d  %,9.0f  %,12.0f  %10.0f %%%n", round + 1, bySpi, byTables, percents[round]);
+        out.printf("starting three groups of three nodes, with %,d accounts each%n", accounts);
+        try (LedgerGroup tables = start(TableLedger.APPLICATION, engine.variant(), Requests.TABLES);
+                LedgerGroup tree = start(SpiLedger.APPLICATION, SpiLedger.TREE, Requests.SPI);
+                LedgerGroup hash = start(SpiLedger.APPLICATION, SpiLedger.HASH, Requests.SPI)) {
+            out.printf("warming up for 3 x %d s%n", warmUpSeconds);
+            for (LedgerGroup group : List.of(tables, tree, hash)) {
+                group.openAccounts(accounts);
+                group.measure(Collections.max(windows), Duration.ofSeconds(warmUpSeconds));
             }
-            Arrays.sort(percents);
-            out.printf(
-                    "median: %.0f %% (%.0f to %.0f %%)%n",
-                    (percents[(rounds - 1) / 2] + percents[rounds / 2]) / 2, percents[0], percents[rounds - 1]);
+            for (int window : windows) {
+                compare(window, tables, tree, hash);
+            }
         }
         return 0;
+    }
+
+    private LedgerGroup start(String application, String variant, Requests requests) {
+        Path directory = LedgerBench.scratchDirectory().resolve(variant);
+        return new LedgerGroup(application, variant, requests, directory, Collections.max(windows));
+    }
+
+    private void compare(int window, LedgerGroup tables, LedgerGroup tree, LedgerGroup hash)
+            throws InterruptedException {
+        PrintWriter out = common.out();
+        Duration time = Duration.ofSeconds(seconds);
+        double[] ofTree = new double[rounds];
+        double[] ofHash = new double[rounds];
+        out.printf("transfers per second with %,d in flight%nround   tables  SPI, tree  SPI, hash%n", window);
+        for (int round = 0; round < rounds; round++) {
+            double byTables = tables.measure(window, time);
+            double byTree = tree.measure(window, time);
+            double byHash = hash.measure(window, time);
+            ofTree[round] = 100 * byTables / byTree;
+            ofHash[round] = 100 * byTables / byHash;
+            out.printf("%5d  %,7.0f  %,9.0f  %,9.0f%n", round + 1, byTables, byTree, byHash);
+        }
+        out.printf("tables reach %s of the tree, and %s of the hash map%n", median(ofTree), median(ofHash));
+    }
+
+    private static String median(double[] percents) {
+        Arrays.sort(percents);
+        int last = percents.length - 1;
+        double median = (percents[last / 2] + percents[(last + 1) / 2]) / 2;
+        return String.format(Locale.ROOT, "%.0f %% (%.0f to %.0f)", median, percents[0], percents[last]);
     }
 }

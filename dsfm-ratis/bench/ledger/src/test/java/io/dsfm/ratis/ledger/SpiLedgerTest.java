@@ -11,7 +11,7 @@ class SpiLedgerTest {
 
     @Test
     void passesTheTestKit() {
-        StateMachineTestKit.of(new SpiLedger.Provider())
+        StateMachineTestKit.of(new SpiLedger.OnTree(), new SpiLedger.OnHash())
                 .inputs(() -> SpiLedgerTest::input)
                 .rejections(reply -> reply[0] != 0)
                 .count(300)
