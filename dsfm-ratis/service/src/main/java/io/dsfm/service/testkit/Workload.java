@@ -44,7 +44,6 @@ final class Workload {
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent")
     private record Call(byte[] bytes, long clientId, long stepNanos) {}
 
     private static final int QUERY_ONE_IN = 4;

@@ -18,7 +18,6 @@ import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.ratis.thread.TaskQueue;
 import io.dsfm.ratis.thread.Wake;
-import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +25,6 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * One running copy of a variant, with its own thread. It executes log entries as soon as they are appended, rolls back
@@ -49,8 +47,6 @@ public final class Instance implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(Instance.class);
     private static final long IDLE_NANOS = 1_000_000_000L;
     private static final long FULL_NANOS = 50_000L;
-    /** Stands for an index when no entry was being executed. */
-    private static final long IDLE = -1;
     /** How long shutdown waits for a hung state machine. */
     private static final long STOP_MILLIS = 10_000;
     /** How long shutdown waits for a restore, which normally ends at its next read and has nothing to save. */
@@ -69,13 +65,13 @@ public final class Instance implements Runnable {
     private final ReplicaStore store;
     private final EntryFeed feed;
     private final Fatal fatal;
-    private final RateLimitedWarning warning = new RateLimitedWarning();
     private final Wake wake;
     private final TaskQueue tasks = new TaskQueue();
     private final OutcomeQueue outcomes = new OutcomeQueue(OUTCOMES_WAITING_MAX);
     private final FallbackLog fallbackLog = new FallbackLog();
     private final Quarantine quarantine = new Quarantine();
     private final ProcessReplacement replacement;
+    private final Rebuilder rebuilder;
     private final Thread thread;
     // Both set by start(), before the thread runs.
     private LeadLimit leadLimit;
@@ -89,8 +85,6 @@ public final class Instance implements Runnable {
     private volatile boolean isBusyWithTask;
     private volatile boolean isAwaitingStandby;
     private volatile int missingVersion;
-    /** The entry that was being executed when the host process was last lost. */
-    private long lostAtIndex = IDLE;
 
     /** Limits how far an instance may run ahead of the node's other instances. */
     public interface LeadLimit {
@@ -128,6 +122,7 @@ public final class Instance implements Runnable {
         this.wake = wake;
         this.fatal = fatal;
         this.replacement = new ProcessReplacement(store, feed, this::signal, profile.label());
+        this.rebuilder = new Rebuilder(store, feed, quarantine, replacement);
         this.replica = store.create();
         this.progress = Progress.of(replica);
         this.thread =
@@ -272,7 +267,7 @@ public final class Instance implements Runnable {
         try {
             return doNext();
         } catch (MachineLostException e) {
-            onLost(e, IDLE);
+            onLost(e, Rebuilder.IDLE);
             return true;
         } catch (VersionException e) {
             onOtherVersion(e);
@@ -402,25 +397,13 @@ public final class Instance implements Runnable {
         listener.onRolledBack(this, index);
     }
 
-    /**
-     * Handles the loss of the host process. Normally the instance may be rebuilt from any snapshot. If the process is
-     * lost twice at the same entry, that entry probably crashes or hangs it, so the rebuild needs a snapshot from an
-     * instance that got past the entry. Without such an instance, assumes that the entry is just slow and raises the
-     * timeout.
-     */
     private void onLost(MachineLostException e, long atIndex) {
         if (isStopped) {
             return;
         }
-        boolean isWrong = quarantine.isFoundWrong();
-        boolean isAgain = atIndex != IDLE && atIndex == lostAtIndex;
-        boolean isNeeded = leadLimit.isNeeded(ordinal);
-        if (isAgain && isNeeded) {
-            store.allowMoreTime();
-        }
-        lostAtIndex = atIndex;
+        long unsoundThrough = rebuilder.onLost(atIndex, replica.lastIndex(), leadLimit.isNeeded(ordinal));
         LOG.warn("instance lost, it will be restored from a snapshot: instance={}, {}", this, e.getMessage());
-        fail(QuarantineReason.LOST, isWrong || isAgain && !isNeeded ? replica.lastIndex() : Quarantine.SOUND);
+        fail(QuarantineReason.LOST, unsoundThrough);
     }
 
     private void fail(QuarantineReason reason, long throughIndex) {
@@ -431,26 +414,11 @@ public final class Instance implements Runnable {
     }
 
     private boolean startRebuild() {
-        if (quarantine.unsoundThrough() != Quarantine.SOUND) {
-            replacement.cancel(); // the standby may have the same bug
-        }
-        if (replacement.isInProgress()) {
-            return false; // the standby wakes this thread when it is done
-        }
-        quarantine.onRebuildTried();
-        try {
-            Replica standby = replacement.inherit();
-            replica = standby == null ? store.restore(feed.committed().index()) : standby;
-        } catch (IOException | MachineLostException | ExecutionException e) {
-            // a VersionException propagates to doEntry
-            if (e instanceof MachineLostException) {
-                store.allowMoreTime();
-            }
-            // The snapshot may have been pruned. The next attempt finds the newer one.
-            String text = "instance rebuild failed, will retry: instance=" + this + ", " + e;
-            warning.log(LOG, Level.WARN, "not rebuilt", text);
+        Replica restored = rebuilder.tryRestore(this);
+        if (restored == null) {
             return false;
         }
+        replica = restored;
         quarantine.onRebuilding();
         feed.restartReader(ordinal);
         publish();

@@ -315,7 +315,7 @@ final class Checker {
 
     void onElected(SimNode node) {
         elections++;
-        requireCovers(node, node.knownWhenStood, node.claimedIndex);
+        requireCovers(node, node.election.knownAtCampaign, node.election.claimedIndex);
         if (areDisksBroken) {
             return;
         }
@@ -327,7 +327,7 @@ final class Checker {
                     result,
                     node.disk.log.last());
             require(
-                    Math.min(node.claimedIndex, node.executedWhenStood) >= result.id.index(),
+                    Math.min(node.election.claimedIndex, node.election.executedAtCampaign) >= result.id.index(),
                     "a new leader has not executed a result that left",
                     node.id,
                     result);

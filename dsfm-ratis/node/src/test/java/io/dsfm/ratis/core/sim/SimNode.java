@@ -6,7 +6,6 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.VoteRule;
-import io.dsfm.ratis.core.VoteRule.Verdict;
 import io.dsfm.ratis.core.Watermark;
 import java.util.Arrays;
 import java.util.List;
@@ -39,25 +38,14 @@ final class SimNode {
     VoteRule votes;
     final SimVoters voters;
     final SimEnrolment enrolment;
+    final SimElection election;
 
     Role role = Role.FOLLOWER;
     int leader = Disk.NOBODY;
     long clock;
-    /** When the election timer was set back last, and when a leader was heard last. */
-    private long heardAt;
-
-    private long leaderHeardAt = -ELECTION_TICKS_MIN;
-    private long electionTicks;
     long commitIndex;
     /** Up to here this node's log is that of the leader of this term. */
     private long matchedIndex;
-
-    private long votesFor;
-    /** What it said of itself when it stood, and what it was told of before. */
-    long claimedIndex;
-
-    long executedWhenStood;
-    Watermark knownWhenStood = Watermark.NONE;
 
     private final long[] nextIndex;
     private final long[] flushedBy;
@@ -74,6 +62,7 @@ final class SimNode {
         votes = startVotes();
         enrolment = new SimEnrolment(this, disk);
         voters = new SimVoters(this);
+        election = new SimElection(this);
         nextIndex = new long[scenario.nodes];
         flushedBy = new long[scenario.nodes];
         ackedTick = new long[scenario.nodes];
@@ -84,11 +73,11 @@ final class SimNode {
             learn(new Watermark(snapshot.term(), snapshot.index(), 0));
         }
         votes.onLog(lastLog());
-        resetTimer();
+        election.resetTimer();
     }
 
     /** Where the log ends, as the framework is told. */
-    private EntryId lastLog() {
+    EntryId lastLog() {
         return disk.log.isEmpty() ? scenario.rules.endOfEmptyLog(disk.log.base()) : disk.log.last();
     }
 
@@ -114,11 +103,6 @@ final class SimNode {
         }
         EntryId reported = disk.reported;
         return reported == null ? scenario.rules.uncleanVotes() : scenario.rules.uncleanVotes(reported);
-    }
-
-    private void resetTimer() {
-        heardAt = clock;
-        electionTicks = ELECTION_TICKS_MIN + (long) simulation.random.nextInt(ELECTION_TICKS_MIN);
     }
 
     /** Whether this node and those others of whom it is true can decide. */
@@ -162,9 +146,7 @@ final class SimNode {
             }
             sendToAll();
         } else {
-            if (clock - heardAt > electionTicks) {
-                stand(true);
-            }
+            election.tick();
             ask();
         }
         report();
@@ -172,7 +154,7 @@ final class SimNode {
 
     /** Asks around while there is no leader, or it is not known what was forgotten. */
     private void ask() {
-        if (clock - leaderHeardAt > ELECTION_TICKS_MIN || votes.isRecovering()) {
+        if (election.ticksWithoutLeader() > ELECTION_TICKS_MIN || votes.isRecovering()) {
             broadcast(new Wire.Question(disk.term, voters.question(lastLog())));
         } else {
             voters.endCensus();
@@ -206,77 +188,9 @@ final class SimNode {
         host.gate.onCovered(voters.coveredIndex());
     }
 
-    // Elections
+    // Roles
 
-    void stand(boolean preVoteFirst) {
-        if (!enrolment.isTakingPart() || !voters.votes() || (voters.members().voters() >> id & 1) == 0) {
-            return;
-        }
-        EntryId last = disk.log.last();
-        claimedIndex = votes.candidacyIndex(host.candidacyIndex(), lastLog());
-        executedWhenStood = host.trulyExecutedIndex();
-        resetTimer();
-        if (preVoteFirst) {
-            role = Role.PRE_CANDIDATE;
-        } else {
-            becomeFollower(disk.term + 1, Disk.NOBODY);
-            role = Role.CANDIDATE;
-            disk.votedFor = id;
-            knownWhenStood = disk.trulyKnown;
-        }
-        votesFor = 1L << id;
-        broadcast(new Wire.VoteRequest(disk.term + (preVoteFirst ? 1 : 0), preVoteFirst, last, claimedIndex));
-    }
-
-    private void onVoteRequest(int from, Wire.VoteRequest request) {
-        if (!request.isPreVote() && request.term() > disk.term) {
-            becomeFollower(request.term(), Disk.NOBODY);
-        }
-        boolean isCurrent = request.isPreVote()
-                ? request.term() > disk.term && role != Role.LEADER && clock - leaderHeardAt >= ELECTION_TICKS_MIN
-                : request.term() == disk.term
-                        && (disk.votedFor == Disk.NOBODY || disk.votedFor == from)
-                        && role == Role.FOLLOWER;
-        boolean isGranted = isCurrent
-                && voters.votes()
-                && (voters.members().voters() >> from & 1) != 0
-                && request.last().compareTo(disk.log.last()) >= 0
-                && decide(request) == Verdict.GRANTED;
-        if (isGranted && !request.isPreVote()) {
-            disk.votedFor = from;
-            resetTimer();
-            checker.onVote(this, request);
-        }
-        simulation.send(
-                id, from, new Wire.Vote(disk.term, request.isPreVote(), request.term(), isGranted, votes.watermark()));
-    }
-
-    private Verdict decide(Wire.VoteRequest request) {
-        return host.isRestoring()
-                ? scenario.rules.voteWhileRestoring(votes, request.appliedIndex(), request.last())
-                : votes.decide(request.appliedIndex(), request.last());
-    }
-
-    private void onVote(int from, Wire.Vote vote) {
-        learn(vote.watermark());
-        if (!vote.isGranted()) {
-            return;
-        }
-        boolean isPre = role == Role.PRE_CANDIDATE && vote.isPreVote() && vote.electionTerm() == disk.term + 1;
-        boolean isReal = role == Role.CANDIDATE && !vote.isPreVote() && vote.electionTerm() == disk.term;
-        if (isPre || isReal) {
-            votesFor |= 1L << from;
-            if (voters.members().isMajority(votesFor)) {
-                if (isPre) {
-                    stand(false);
-                } else {
-                    becomeLeader();
-                }
-            }
-        }
-    }
-
-    private void becomeLeader() {
+    void becomeLeader() {
         role = Role.LEADER;
         leader = id;
         voters.endCensus();
@@ -291,7 +205,7 @@ final class SimNode {
         sendToAll();
     }
 
-    private void becomeFollower(long term, int newLeader) {
+    void becomeFollower(long term, int newLeader) {
         if (term > disk.term) {
             disk.term = term;
             disk.votedFor = Disk.NOBODY;
@@ -433,8 +347,7 @@ final class SimNode {
         if (term > disk.term || role != Role.FOLLOWER || leader != from) {
             becomeFollower(term, from);
         }
-        heardAt = clock;
-        leaderHeardAt = clock;
+        election.onLeaderHeard();
         voters.onLeader();
     }
 
@@ -511,11 +424,6 @@ final class SimNode {
         acknowledge(from, install.sentTick());
     }
 
-    /** Whether this node counts the vote of another, and has not won or given up. */
-    boolean isCountingVoteOf(int other) {
-        return role == Role.CANDIDATE && (votesFor >> other & 1) != 0;
-    }
-
     void flush() {
         if (disk.log.flushedIndex < disk.log.last().index()) {
             disk.log.flushedIndex = disk.log.last().index();
@@ -528,7 +436,7 @@ final class SimNode {
         }
     }
 
-    private void learn(Watermark watermark) {
+    void learn(Watermark watermark) {
         votes.learn(watermark);
         checker.onTold(disk, watermark);
     }
@@ -567,9 +475,9 @@ final class SimNode {
             voters.onExecuted(from, executed.term(), executed.last());
             onCover();
         } else if (message instanceof Wire.VoteRequest request) {
-            onVoteRequest(from, request);
+            election.onVoteRequest(from, request);
         } else if (message instanceof Wire.Vote vote) {
-            onVote(from, vote);
+            election.onVote(from, vote);
         } else if (message instanceof Wire.Install install) {
             onInstall(from, install);
         } else if (message instanceof Wire.Question question) {

@@ -219,7 +219,7 @@ final class Simulation {
             case 9 -> isolate(target);
             case 10 -> {
                 if (nodes[target] != null && nodes[target].role != SimNode.Role.LEADER) {
-                    nodes[target].stand(false);
+                    nodes[target].election.campaign(false);
                 }
             }
             default -> {
@@ -281,7 +281,7 @@ final class Simulation {
     /** Whether a vote that a node has given in an earlier life may still be counted: it is waited for until that is over. */
     boolean isVoteUnderWay(int voter) {
         for (SimNode node : nodes) {
-            if (node != null && node.isCountingVoteOf(voter)) {
+            if (node != null && node.election.isCountingVoteOf(voter)) {
                 return true;
             }
         }

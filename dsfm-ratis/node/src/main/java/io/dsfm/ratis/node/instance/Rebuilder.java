@@ -1,0 +1,85 @@
+package io.dsfm.ratis.node.instance;
+
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Finds a new replica for a stopped instance: its standby's, or one restored from a snapshot.
+ *
+ * <p>Threading: the instance's thread.
+ */
+final class Rebuilder {
+
+    /** Stands for an index when no entry was being executed. */
+    static final long IDLE = -1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Rebuilder.class);
+
+    private final ReplicaStore store;
+    private final EntryFeed feed;
+    private final Quarantine quarantine;
+    private final ProcessReplacement replacement;
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+
+    /** The entry that was being executed when the host process was last lost. */
+    private long lostAtIndex = IDLE;
+
+    Rebuilder(ReplicaStore store, EntryFeed feed, Quarantine quarantine, ProcessReplacement replacement) {
+        this.store = store;
+        this.feed = feed;
+        this.quarantine = quarantine;
+        this.replacement = replacement;
+    }
+
+    /**
+     * Handles the loss of the host process. Normally the instance may be rebuilt from any snapshot. If the process is
+     * lost twice at the same entry, that entry probably crashes or hangs it, so the rebuild needs a snapshot from an
+     * instance that got past the entry. Without such an instance, assumes that the entry is just slow and raises the
+     * timeout.
+     *
+     * @param isNeeded whether the node cannot produce results without this instance
+     * @return the index that the snapshot must reach, or {@link Quarantine#SOUND} for any snapshot
+     */
+    long onLost(long atIndex, long lastIndex, boolean isNeeded) {
+        boolean isWrong = quarantine.isFoundWrong();
+        boolean isAgain = atIndex != IDLE && atIndex == lostAtIndex;
+        if (isAgain && isNeeded) {
+            store.allowMoreTime();
+        }
+        lostAtIndex = atIndex;
+        return isWrong || isAgain && !isNeeded ? lastIndex : Quarantine.SOUND;
+    }
+
+    /** Returns the new replica, or null if the instance must try again later. */
+    @Nullable
+    Replica tryRestore(Instance instance) {
+        if (quarantine.unsoundThrough() != Quarantine.SOUND) {
+            replacement.cancel(); // the standby may have the same bug
+        }
+        if (replacement.isInProgress()) {
+            return null; // the standby wakes this thread when it is done
+        }
+        quarantine.onRebuildTried();
+        try {
+            Replica standby = replacement.inherit();
+            return standby == null ? store.restore(feed.committed().index()) : standby;
+        } catch (IOException | MachineLostException | ExecutionException e) {
+            // a VersionException propagates to the instance
+            if (e instanceof MachineLostException) {
+                store.allowMoreTime();
+            }
+            // The snapshot may have been pruned. The next attempt finds the newer one.
+            String text = "instance rebuild failed, will retry: instance=" + instance + ", " + e;
+            warning.log(LOG, Level.WARN, "not rebuilt", text);
+            return null;
+        }
+    }
+}
