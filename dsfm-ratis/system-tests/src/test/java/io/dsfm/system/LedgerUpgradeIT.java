@@ -48,7 +48,7 @@ final class LedgerUpgradeIT {
     private static final boolean IS_FULL_SCALE = ACCOUNTS >= 1_000_000;
     private static final int PER_SECOND = IS_FULL_SCALE ? 10_000 : 1_000;
     private static final int WINDOW = 4_096;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final InstanceProfile HEAP = InstanceProfile.of("heap");
 
     @TempDir
@@ -73,7 +73,7 @@ final class LedgerUpgradeIT {
                 .withConfiguration(config -> config.withInstances(List.of(first, second)));
         try (LocalCluster started = LocalCluster.start(options);
                 GroupClient client = GroupClient.connect(
-                        new ClientOptions(started.clientAddresses(), options.group(), 1, WINDOW, PATIENCE))) {
+                        new ClientOptions(started.clientAddresses(), options.group(), 1, WINDOW, TIMEOUT))) {
             cluster = started;
             load = new LedgerLoad(client, WINDOW, ACCOUNTS, PER_SECOND);
             load.openAccounts();
@@ -119,17 +119,17 @@ final class LedgerUpgradeIT {
 
     private static void snapshot(NodeProcess node) throws Exception {
         try (NodeClient client =
-                NodeClient.connect(node.clientAddress(), node.config().group(), PATIENCE)) {
+                NodeClient.connect(node.clientAddress(), node.config().group(), TIMEOUT)) {
             client.snapshot().get();
         }
     }
 
     private void killAndRestartLeader(InstanceProfile... instances) throws InterruptedException {
-        NodeProcess node = cluster.awaitLeader(PATIENCE);
+        NodeProcess node = cluster.awaitLeader(TIMEOUT);
         node.kill();
         node.awaitExit();
         awaitResults();
-        node.restart(PATIENCE, config -> config.withInstances(List.of(instances)));
+        node.restart(TIMEOUT, config -> config.withInstances(List.of(instances)));
         await(node.id() + " is ready", () -> node.status().map(Status::getReady).orElse(false));
     }
 
@@ -205,7 +205,7 @@ final class LedgerUpgradeIT {
         }
     }
 
-    /** Waits until the load has caught up with its schedule as of now, unless it has ended. */
+    /** Waits until the load has caught up with its schedule as of now, or has finished. */
     private void awaitResults() throws InterruptedException {
         long nowNanos = System.nanoTime();
         await("transfers are executed", () -> rate.isDone() || load.stalls.hasAnsweredSince(nowNanos));
@@ -217,7 +217,7 @@ final class LedgerUpgradeIT {
             if (rate.isDone()) {
                 rate.join(); // throws if the load found a wrong result
             }
-            assertThat(System.nanoTime() - startNanos).as(what).isLessThan(PATIENCE.toNanos());
+            assertThat(System.nanoTime() - startNanos).as(what).isLessThan(TIMEOUT.toNanos());
             TimeUnit.MILLISECONDS.sleep(100);
         }
     }

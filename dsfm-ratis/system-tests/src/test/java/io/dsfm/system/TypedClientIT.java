@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 final class TypedClientIT {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int TRANSFERS = 500;
     private static final List<EmbeddedNode> NODES = new ArrayList<>();
     private static final List<String> ADDRESSES = new ArrayList<>();
@@ -132,7 +132,7 @@ final class TypedClientIT {
 
     private static GroupClient connect() {
         return GroupClient.connect(
-                NODES.get(0).clientOptions().deadline(PATIENCE).build());
+                NODES.get(0).clientOptions().deadline(TIMEOUT).build());
     }
 
     private static TransferRequest transfer(long from, long to, long cents) {

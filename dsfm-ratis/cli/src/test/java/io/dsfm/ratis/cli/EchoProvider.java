@@ -107,7 +107,7 @@ public class EchoProvider implements StateMachineProvider {
             input.get(bytes);
             String text = new String(bytes, UTF_8);
             if (text.equals("throw")) {
-                throw new IllegalStateException("planted");
+                throw new IllegalStateException("injected");
             }
             count++;
             outputs.reply(

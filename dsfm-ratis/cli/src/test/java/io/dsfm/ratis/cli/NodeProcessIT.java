@@ -135,7 +135,7 @@ final class NodeProcessIT {
         assertThat(node.isAlive()).isTrue();
         node.destroy();
         exitCode(node);
-        assertThat(errors(node)).contains("planted", "QUARANTINED", "reason=THREW");
+        assertThat(errors(node)).contains("injected", "QUARANTINED", "reason=THREW");
     }
 
     @Test

@@ -30,7 +30,7 @@ abstract class BuildLoader extends URLClassLoader {
         return found;
     }
 
-    /** Loads and links this build's namesakes of the classes that another build has loaded. Initializes none. */
+    /** Loads and links the classes with the names that another build has loaded. Initializes none. */
     final void preloadLike(BuildLoader other) {
         for (String name : other.defined) {
             try {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Frees a large deleted file a few megabytes at a time. A file system frees a whole file in one journal commit, and
  * every fsync of the log waits for that commit: for half a second per gigabyte, if the disk discards freed blocks.
  *
- * <p>Truncation would cut off a backup or a replay that is still reading the file, so it starts only if nobody else has
+ * <p>Truncation would cut off a backup or a replay that is still reading the file, so it starts only if nothing else has
  * the file open or linked. Linux shows that for the processes that this one may inspect. DSFM's other processes declare
  * it by opening the file with {@link #openForReading}. On other systems, the file is left whole.
  *

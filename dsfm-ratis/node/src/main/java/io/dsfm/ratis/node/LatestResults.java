@@ -24,7 +24,7 @@ final class LatestResults {
 
     private static final int COUNT = 8;
     /** A busy stream must not delay the rest of the page. */
-    private static final long PATIENCE_MILLIS = 100;
+    private static final long TIMEOUT_MILLIS = 100;
 
     private final Execution execution;
     private final LoggedInputs inputs;
@@ -42,7 +42,7 @@ final class LatestResults {
     synchronized List<ResultLine> read() {
         records = execution.stream()
                 .latest(COUNT)
-                .completeOnTimeout(records, PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                .completeOnTimeout(records, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
         List<ResultLine> lines = new ArrayList<>();
         Map<Id, ResultLine> kept = new HashMap<>();

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the life of state machines. */
+/** Closes state machines. */
 public final class Machines {
 
     private static final Logger LOG = LoggerFactory.getLogger(Machines.class);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class EmbeddedNodeTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final AtomicReference<Runnable> nextInput = new AtomicReference<>(() -> {});
 
@@ -47,7 +47,7 @@ final class EmbeddedNodeTest {
 
     private static int submit(EmbeddedNode node) {
         try (GroupClient client = node.connect()) {
-            return client.submit(new byte[1], PATIENCE).join().reply()[0];
+            return client.submit(new byte[1], TIMEOUT).join().reply()[0];
         }
     }
 
@@ -67,7 +67,7 @@ final class EmbeddedNodeTest {
         NodeBuilder red = builder("red");
         try (EmbeddedNode failing = red.start();
                 EmbeddedNode serving = builder("blue").start()) {
-            failing.awaitReady(PATIENCE);
+            failing.awaitReady(TIMEOUT);
             assertThat(List.of(submit(failing), submit(serving), submit(failing)))
                     .containsExactly(1, 1, 2);
             assertThat(threads(thread -> !before.contains(thread)))
@@ -78,7 +78,7 @@ final class EmbeddedNodeTest {
 
             CompletableFuture<Thread> doomed = new CompletableFuture<>();
             nextInput.set(() -> doomed.complete(Daemons.named("doomed").newThread(() -> {
-                throw new AssertionError("planted");
+                throw new AssertionError("injected");
             })));
             submit(failing);
             doomed.join().start();
@@ -86,8 +86,8 @@ final class EmbeddedNodeTest {
             assertThatThrownBy(() -> failing.termination().get(60, SECONDS))
                     .hasCauseInstanceOf(NodeFailedException.class)
                     .hasMessageContaining("doomed@red/n1")
-                    .hasRootCauseMessage("planted");
-            assertThatThrownBy(() -> failing.awaitReady(PATIENCE)).isInstanceOf(NodeFailedException.class);
+                    .hasRootCauseMessage("injected");
+            assertThatThrownBy(() -> failing.awaitReady(TIMEOUT)).isInstanceOf(NodeFailedException.class);
             assertThat(failing.isReady()).isFalse();
             assertThat(submit(serving)).isEqualTo(2);
             try (EmbeddedNode again = red.start()) { // the failed node has released its ports and directory
@@ -97,7 +97,7 @@ final class EmbeddedNodeTest {
 
         for (Thread left : threads(thread -> !before.contains(thread)
                 && (!thread.isDaemon() || thread.getName().matches(".*(@|n1).*")))) {
-            left.join(PATIENCE.toMillis());
+            left.join(TIMEOUT.toMillis());
             assertThat(left.isAlive()).as(left.getName()).isFalse();
         }
         assertThat(ratisBeans()).isEqualTo(beans);
@@ -111,7 +111,7 @@ final class EmbeddedNodeTest {
         try (node) {
             CompletableFuture<Thread> foreign = new CompletableFuture<>();
             nextInput.set(() -> foreign.complete(new Thread(() -> {
-                throw new IllegalStateException("planted in a pool that the state machine started");
+                throw new IllegalStateException("injected in a pool that the state machine started");
             })));
             submit(node);
             foreign.join().start();
@@ -125,7 +125,7 @@ final class EmbeddedNodeTest {
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(node.termination().get(60, SECONDS)).isNull();
-        assertThatThrownBy(() -> node.awaitReady(PATIENCE)).hasMessageContaining("has stopped");
+        assertThatThrownBy(() -> node.awaitReady(TIMEOUT)).hasMessageContaining("has stopped");
         try (EmbeddedNode again = builder.start()) {
             assertThat(submit(again)).isEqualTo(3);
         }
@@ -139,7 +139,7 @@ final class EmbeddedNodeTest {
                     .isInstanceOf(TimeoutException.class)
                     .hasMessageContaining("node=n1, group=red, reason=");
             try (EmbeddedNode second = builder.node("n2").start()) {
-                first.awaitReady(PATIENCE);
+                first.awaitReady(TIMEOUT);
                 assertThat(submit(second)).isEqualTo(1);
             }
         }

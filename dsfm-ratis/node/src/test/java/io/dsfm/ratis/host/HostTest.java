@@ -73,10 +73,10 @@ final class HostTest {
 
     @Test
     void whatTheStateMachineDoesNotTakeIsRefused() throws IOException {
-        Message answer = restore(new IllegalStateException("planted"));
+        Message answer = restore(new IllegalStateException("injected"));
 
         assertThat(answer.type()).isEqualTo(MessageType.FAILED);
-        assertThat(answer.readText()).contains("planted");
+        assertThat(answer.readText()).contains("injected");
     }
 
     @Test
@@ -85,7 +85,7 @@ final class HostTest {
         Supplier<StateMachine> machines = () -> {
             calls.add("create");
             if (calls.size() == 3) {
-                throw new IllegalStateException("planted");
+                throw new IllegalStateException("injected");
             }
             Class<?>[] types = {StateMachine.class, AutoCloseable.class};
             return (StateMachine) Proxy.newProxyInstance(
@@ -103,7 +103,7 @@ final class HostTest {
     /** Another one may have more memory, or a deeper stack. */
     @Test
     void anErrorEndsTheProcess() {
-        assertThatThrownBy(() -> restore(new StackOverflowError("planted")))
+        assertThatThrownBy(() -> restore(new StackOverflowError("injected")))
                 .isInstanceOf(IOException.class)
                 .hasRootCauseInstanceOf(StackOverflowError.class);
     }

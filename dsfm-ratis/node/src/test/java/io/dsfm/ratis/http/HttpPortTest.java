@@ -33,7 +33,7 @@ final class HttpPortTest {
             Map.of(
                     "/well", accept -> CompletableFuture.completedFuture(HttpReply.text(200, "it is")),
                     "/later", accept -> CompletableFuture.supplyAsync(() -> HttpReply.text(200, "later")),
-                    "/broken", accept -> CompletableFuture.failedFuture(new IllegalStateException("planted"))),
+                    "/broken", accept -> CompletableFuture.failedFuture(new IllegalStateException("injected"))),
             Map.of("/events", new EventFeed() {
                 @Override
                 public void subscribe(EventSink sink) {
@@ -48,7 +48,7 @@ final class HttpPortTest {
             host -> host.startsWith("127.0.0.1"),
             origin -> {
                 if (origin.equals(BROKEN)) {
-                    throw new IllegalStateException("planted");
+                    throw new IllegalStateException("injected");
                 }
                 return origin.equals(OTHER_NODE);
             });
@@ -81,7 +81,7 @@ final class HttpPortTest {
                 .endsWith("found POST, accepted: GET and HEAD\n");
         assertThat(ask("GET /broken HTTP/1.0\r\n\r\n"))
                 .startsWith("HTTP/1.1 500")
-                .doesNotContain("planted");
+                .doesNotContain("injected");
     }
 
     @Test

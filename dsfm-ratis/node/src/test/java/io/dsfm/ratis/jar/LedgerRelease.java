@@ -30,7 +30,7 @@ public final class LedgerRelease {
                 @Override
                 public VersionDifference.Intent intentOf(VersionDifference difference) {
                     if (new String(difference.input(), StandardCharsets.UTF_8).equals("payment")) {
-                        throw new AssertionError("planted");
+                        throw new AssertionError("injected");
                     }
                     boolean isFee = new String(difference.input(), StandardCharsets.UTF_8).startsWith("pay")
                             && difference.earlier().events().size() + 1 == difference.later().events().size();
@@ -46,7 +46,7 @@ public final class LedgerRelease {
                         public String formatInput(ByteBuffer input) {
                             String text = StandardCharsets.UTF_8.decode(input).toString();
                             if (text.equals("payment")) {
-                                throw new AssertionError("planted");
+                                throw new AssertionError("injected");
                             }
                             return text;
                         }
@@ -99,10 +99,10 @@ public final class LedgerRelease {
                     input.get(bytes);
                     String text = new String(bytes, StandardCharsets.UTF_8);
                     if (RULES.contains("throws") && text.equals("throw")) {
-                        throw new IllegalStateException("planted");
+                        throw new IllegalStateException("injected");
                     }
                     if (text.equals(@VERSION@ == 1 ? "old bug" : "new bug")) {
-                        outputs.markFailed(new IllegalStateException("planted"));
+                        outputs.markFailed(new IllegalStateException("injected"));
                         outputs.reply(new byte[24]);
                         return;
                     }
@@ -165,7 +165,7 @@ public final class LedgerRelease {
                         java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
                     }
                     if (RULES.contains("unable")) {
-                        throw new IOException("planted: it does not take this state");
+                        throw new IOException("injected: it does not take this state");
                     }
                     DataInputStream data = new DataInputStream(in);
                     count = data.readLong();

@@ -131,7 +131,7 @@ final class ActivateFaultsTest extends VersionedGroup {
 
                 Activated asked = activate(group, 2);
 
-                assertThat(asked.getProblem()).contains("planted");
+                assertThat(asked.getProblem()).contains("injected");
                 assertThat(asked.getVersion()).isEqualTo(1);
                 assertThat(pay(client, 10)).noneMatch(VersionedGroup::hasFee);
             }

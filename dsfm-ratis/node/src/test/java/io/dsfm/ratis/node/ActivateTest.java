@@ -241,7 +241,7 @@ final class ActivateTest extends VersionedGroup {
             pay(client, 10);
 
             assertThat(ask(group, "n1", node -> node.tryVersion(2)).getProblem())
-                    .contains("planted");
+                    .contains("injected");
             assertThat(ask(group, "n1", node -> node.tryVersion(3)).getProblem())
                     .isEqualTo("it does not have version 3");
             assertThat(ask(group, "n1", node -> node.tryVersion(1)).getProblem())

@@ -38,7 +38,7 @@ final class BrokenNodeTest {
 
             assertThatThrownBy(() -> end.get(30, TimeUnit.SECONDS))
                     .hasRootCauseInstanceOf(NoClassDefFoundError.class)
-                    .hasRootCauseMessage("planted");
+                    .hasRootCauseMessage("injected");
         }
     }
 }

@@ -96,7 +96,7 @@ final class FallbackTest extends ReplayedGroup {
                     .isZero();
         }
         assertThat(replay("n1", FROM_FIRST, "plain", "other").difference()).isEmpty();
-        assertThat(notes).anyMatch(note -> note.contains("inputs=4001, firstSequence=1") && note.contains("planted"));
+        assertThat(notes).anyMatch(note -> note.contains("inputs=4001, firstSequence=1") && note.contains("injected"));
     }
 
     private void stopIfRunning(String node) {
@@ -171,7 +171,7 @@ final class FallbackTest extends ReplayedGroup {
                 .get()
                 .isInstanceOfSatisfying(Difference.BetweenVariants.class, between -> {
                     assertThat(between.what()).isEqualTo(Difference.Aspect.FAILURE);
-                    assertThat(between.second().thrown()).contains("planted");
+                    assertThat(between.second().thrown()).contains("injected");
                 });
     }
 

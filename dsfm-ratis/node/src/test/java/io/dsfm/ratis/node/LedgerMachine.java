@@ -77,7 +77,7 @@ class LedgerMachine implements StateMachine {
             @Override
             public StateMachine create() {
                 if (variant.equals("fragile") && fragilesMade.incrementAndGet() > 2) {
-                    throw new IllegalStateException("planted: there were two already");
+                    throw new IllegalStateException("injected: there were two already");
                 }
                 return variant.equals("undoing") ? new Undoing() : new LedgerMachine(variant);
             }
@@ -103,10 +103,10 @@ class LedgerMachine implements StateMachine {
         input.get(bytes);
         String text = new String(bytes, StandardCharsets.UTF_8);
         if (variant.equals("broken") && text.equals("throw")) {
-            throw new IllegalStateException("planted");
+            throw new IllegalStateException("injected");
         }
         if (text.equals("fail") || variant.equals("broken") && text.equals("stumble")) {
-            outputs.markFailed(new ArithmeticException("planted"));
+            outputs.markFailed(new ArithmeticException("injected"));
             outputs.reply(new byte[] {-1, -1, -1, -1, -1, -1, -1, -1});
             return;
         }
@@ -143,7 +143,7 @@ class LedgerMachine implements StateMachine {
     @Override
     public byte[] query(ByteBuffer query) {
         if (query.remaining() == 5) {
-            throw new IllegalArgumentException("planted");
+            throw new IllegalArgumentException("injected");
         }
         return state(0);
     }
@@ -163,7 +163,7 @@ class LedgerMachine implements StateMachine {
             take(2_000);
         }
         if (variant.equals("fragile") && count == 3) {
-            throw new IllegalStateException("planted: no snapshot");
+            throw new IllegalStateException("injected: no snapshot");
         }
         new DataOutputStream(out).writeUTF(APPLICATION);
     }

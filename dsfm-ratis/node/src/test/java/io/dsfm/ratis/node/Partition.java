@@ -30,7 +30,7 @@ final class Partition {
     private final Map<String, String> lacking = new ConcurrentHashMap<>();
     private final Map<String, PeerNetwork> networks = new ConcurrentHashMap<>();
     private final Set<String> awaitingEntries = ConcurrentHashMap.newKeySet();
-    private final Map<String, PeerMessage> planted = new ConcurrentHashMap<>();
+    private final Map<String, PeerMessage> injected = new ConcurrentHashMap<>();
     private final Map<String, Around> surrounded = new ConcurrentHashMap<>();
     private final Set<String> unsure = ConcurrentHashMap.newKeySet();
     private final Set<String> earlier = ConcurrentHashMap.newKeySet();
@@ -114,7 +114,7 @@ final class Partition {
 
     /** Sending such a message fails at this node from now on as if a class of the program were missing. */
     void plantError(String node, PeerMessage message) {
-        planted.put(node, message);
+        injected.put(node, message);
     }
 
     /** The answer to the next last piece of a snapshot is lost with its link. */
@@ -175,9 +175,9 @@ final class Partition {
         }
     }
 
-    private void throwPlanted(String node, PeerMessage message) {
-        if (planted.get(node) == message) {
-            throw new NoClassDefFoundError("planted");
+    private void throwInjected(String node, PeerMessage message) {
+        if (injected.get(node) == message) {
+            throw new NoClassDefFoundError("injected");
         }
     }
 
@@ -224,7 +224,7 @@ final class Partition {
 
             @Override
             public CompletableFuture<byte[]> ask(String node, PeerMessage message, byte[] body) {
-                throwPlanted(self, message);
+                throwInjected(self, message);
                 if (message == PeerMessage.REQUEST_VOTE && earlier.contains(self)) {
                     return CompletableFuture.failedFuture(new PeerException("not to lead: node=" + self));
                 }
@@ -238,7 +238,7 @@ final class Partition {
 
             @Override
             public void tell(String node, PeerMessage message, byte[] body) {
-                throwPlanted(self, message);
+                throwInjected(self, message);
                 if (!separates(self, node)) {
                     network.tell(node, message, body);
                 }

@@ -95,7 +95,7 @@ final class RemoteReplicaTest {
         assertThat(executed).isGreaterThan(1_000);
         assertThat(there.query(new byte[0])).isEqualTo(here.query(new byte[0]));
         assertThat(snapshot(there)).isEqualTo(snapshot(here));
-        assertThatThrownBy(() -> there.query(new byte[5])).hasMessageContaining("planted");
+        assertThatThrownBy(() -> there.query(new byte[5])).hasMessageContaining("injected");
         assertThat(there.query(new byte[0])).isEqualTo(here.query(new byte[0]));
     }
 
@@ -155,7 +155,7 @@ final class RemoteReplicaTest {
         Replica replica = new Replica(machines.create(), OUTPUT_BYTES);
         assertThatThrownBy(() -> outcomes(replica, one("throw")))
                 .isInstanceOf(ExecutionException.class)
-                .hasMessageContaining("IllegalStateException: planted");
+                .hasMessageContaining("IllegalStateException: injected");
 
         machines.abandon("it threw");
         index = 0;
@@ -189,7 +189,7 @@ final class RemoteReplicaTest {
         long digest = replica.digest();
         assertThatThrownBy(() -> snapshot(replica))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("planted: no snapshot");
+                .hasMessageContaining("injected: no snapshot");
         assertThat(replica.digest()).isEqualTo(digest);
         assertThat(machines.processId()).isEqualTo(pid);
         assertThat(machines.isLost()).isFalse();
@@ -197,7 +197,7 @@ final class RemoteReplicaTest {
         machines.create();
         assertThatThrownBy(machines::create)
                 .isInstanceOf(MachineLostException.class)
-                .hasMessageContaining("planted: there were two already");
+                .hasMessageContaining("injected: there were two already");
         machines.create();
         assertThat(machines.processId()).isNotEqualTo(pid);
     }
@@ -211,7 +211,7 @@ final class RemoteReplicaTest {
                 new SequenceInputStream(new ByteArrayInputStream(whole, 0, whole.length - 4), new InputStream() {
                     @Override
                     public int read() throws IOException {
-                        throw new IOException("planted: the disk is broken");
+                        throw new IOException("injected: the disk is broken");
                     }
 
                     @Override

@@ -252,7 +252,7 @@ final class ReplayTest extends ReplayedGroup {
                 .isInstanceOf(ReplayException.class)
                 .hasMessageContaining("variant broken: the state machine threw on an input: sequence=2")
                 .hasMessageContaining("7468726f77")
-                .hasMessageContaining("planted");
+                .hasMessageContaining("injected");
         ReplayEnd end = replay("n1", FROM_FIRST, "plain", "broken");
         Difference.BetweenVariants difference =
                 (Difference.BetweenVariants) end.difference().orElseThrow();
@@ -260,7 +260,7 @@ final class ReplayTest extends ReplayedGroup {
         assertThat(difference.sequence()).isEqualTo(2);
         assertThat(new String(difference.input().bytes(), UTF_8)).isEqualTo("throw");
         assertThat(difference.first().thrown()).isNull();
-        assertThat(difference.second().thrown()).contains("planted");
+        assertThat(difference.second().thrown()).contains("injected");
         assertThat(replay("n1", new ReplayRange(1, 1, 1), "broken").last().sequence())
                 .isEqualTo(1);
     }

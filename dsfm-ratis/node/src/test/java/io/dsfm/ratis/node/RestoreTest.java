@@ -190,7 +190,7 @@ final class RestoreTest extends BackedUpGroup {
 
         assertThatThrownBy(() -> restoreWith("broken", backup, RestorePoint.END))
                 .isInstanceOf(RestoreException.class)
-                .hasMessageContaining("planted")
+                .hasMessageContaining("injected")
                 .hasMessageContaining("--until 2 restores the state before this input");
         assertThat(restoreWith("broken", backup, new RestorePoint(2, Long.MAX_VALUE))
                         .sequence())

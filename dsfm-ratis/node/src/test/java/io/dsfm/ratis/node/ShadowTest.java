@@ -154,7 +154,7 @@ final class ShadowTest {
                     .isEqualTo(2);
             assertThat(differences(group).getKindsList())
                     .extracting(DifferenceKind::getDiffersIn)
-                    .anyMatch(text -> text.contains("intentOf throws java.lang.AssertionError: planted"));
+                    .anyMatch(text -> text.contains("intentOf throws java.lang.AssertionError: injected"));
         }
     }
 

@@ -139,7 +139,7 @@ final class SharingLedgers {
         public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
             use();
             if (equals(throwing)) {
-                throw new IllegalStateException("planted");
+                throw new IllegalStateException("injected");
             }
             count++;
             outputs.reply(ByteBuffer.allocate(8).putLong(0, count).array());
@@ -210,7 +210,7 @@ final class SharingLedgers {
         public View freeze() {
             use();
             if (failsToFreeze) {
-                throw new IllegalStateException("planted");
+                throw new IllegalStateException("injected");
             }
             long frozen = count;
             record("freeze");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** A follower shows nothing of the state after a fallback until its leader has decided. */
 final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPeers {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final CompletableFuture<List<FallbackVerdict>> decision = new CompletableFuture<>();
 
@@ -57,12 +57,12 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
         assertThat(answer).isNotDone();
         assertThat(releasedSequence()).isZero();
         assertThat(execution.executed()).isEqualTo(new EntryId(1, 1));
-        // It may stand for election, since it needs a leader in order to decide.
+        // It may campaign, since it needs a leader in order to decide.
         assertThat(execution.executedOfLog()).isEqualTo(3);
 
         decision.complete(List.of(FallbackVerdict.ACCEPTED));
 
-        assertThat(answer).succeedsWithin(PATIENCE);
+        assertThat(answer).succeedsWithin(TIMEOUT);
         assertThat(execution.executed()).isEqualTo(new EntryId(1, 3));
         eventually("both results are released", () -> releasedSequence() == 2);
     }
@@ -73,7 +73,7 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
 
         decision.complete(List.of(FallbackVerdict.SUCCEEDED));
 
-        assertThat(answer).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("retry");
+        assertThat(answer).failsWithin(TIMEOUT).withThrowableThat().withMessageContaining("retry");
         assertThat(execution.isFit()).isFalse();
         assertThat(execution.executed()).isEqualTo(EntryId.NONE);
         assertThat(releasedSequence()).isZero();
@@ -86,6 +86,6 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
         execution.onCommitted(new EntryId(2, 2));
 
         eventually("the replacement is acknowledged", () -> execution.executed().equals(new EntryId(2, 2)));
-        assertThat(execution.release().queryHere(new byte[0])).succeedsWithin(PATIENCE);
+        assertThat(execution.release().queryHere(new byte[0])).succeedsWithin(TIMEOUT);
     }
 }

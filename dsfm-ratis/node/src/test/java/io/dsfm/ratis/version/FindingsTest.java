@@ -50,7 +50,7 @@ final class FindingsTest {
         @Override
         public TextFormat textFormat() {
             if (hasNoFormat) {
-                throw new AssertionError("planted");
+                throw new AssertionError("injected");
             }
             return this;
         }
@@ -108,12 +108,12 @@ final class FindingsTest {
         Findings before = findings(release);
         Findings after = findings(release);
         for (int i = 1; i <= 100; i++) {
-            before.onFailure(input(i), NOTHING, "kind " + i, "planted");
+            before.onFailure(input(i), NOTHING, "kind " + i, "injected");
         }
 
         after.resume(before.report());
         assertThat(after.report()).isEqualTo(before.report());
-        after.onFailure(input(101), NOTHING, "kind 101", "planted");
+        after.onFailure(input(101), NOTHING, "kind 101", "injected");
         Given reply = new Given(new byte[] {1}, List.of(), List.of());
         assertThat(after.onDifference(input(102), NOTHING, reply, Intent.INTENDED, ""))
                 .as("it is not told apart any more")

@@ -41,7 +41,7 @@ final class StateTransferTest {
                 out.write(chunk, 0, Math.min(left, chunk.length));
             }
             if (written < wanted) {
-                throw new IllegalStateException("planted: no more");
+                throw new IllegalStateException("injected: no more");
             }
         }
 
@@ -53,7 +53,7 @@ final class StateTransferTest {
         @Override
         public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
             if (wanted < 0) {
-                throw new AssertionError("planted: no such state");
+                throw new AssertionError("injected: no such state");
             }
             version = specificationVersion;
             read = in.readNBytes(wanted).length;
@@ -99,7 +99,7 @@ final class StateTransferTest {
     void theOneThatGivesTheStateIsToBlameIfItFails() {
         assertThatThrownBy(() -> transfer(new Bytes(10, 20), 1, new Bytes(0, 20), 1))
                 .isInstanceOf(SourceException.class)
-                .hasMessageContaining("planted: no more");
+                .hasMessageContaining("injected: no more");
     }
 
     @Test
@@ -107,7 +107,7 @@ final class StateTransferTest {
         assertThatThrownBy(() -> transfer(new Bytes(10, 10), 1, new Bytes(0, -1), 2))
                 .isInstanceOf(IOException.class)
                 .isNotInstanceOf(SourceException.class)
-                .hasMessageContaining("planted: no such state");
+                .hasMessageContaining("injected: no such state");
     }
 
     /** The one that writes must not wait for ever for somebody who reads. */

@@ -143,7 +143,7 @@ final class VersionPairTest {
         assertThat(found.getCompared()).isEqualTo(3);
         assertThat(found.getUnintended()).isEqualTo(1);
         assertThat(found.getKinds(0).getDiffersIn()).isEqualTo("it throws");
-        assertThat(found.getKinds(0).getSamples(0).getLater().getFailure()).contains("planted");
+        assertThat(found.getKinds(0).getSamples(0).getLater().getFailure()).contains("injected");
     }
 
     @Test
@@ -158,7 +158,7 @@ final class VersionPairTest {
                 .singleElement()
                 .satisfies(kind -> {
                     assertThat(kind.getDiffersIn()).isEqualTo("it fails");
-                    assertThat(kind.getSamples(0).getLater().getFailure()).contains("planted");
+                    assertThat(kind.getSamples(0).getLater().getFailure()).contains("injected");
                 });
     }
 
@@ -177,7 +177,7 @@ final class VersionPairTest {
         assertThat(found.getCompared()).isZero();
         assertThat(found.getTrouble())
                 .contains("cannot restore the state of version 1")
-                .contains("planted");
+                .contains("injected");
         assertThat(pair.isComparing()).isFalse();
     }
 

@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A RocksDB database that is never reopened, and so has no write-ahead log. The store and each of its views hold a
- * reference; the last to let go deletes the files.
+ * reference; the last to release it deletes the files.
  *
- * <p>Threading: thread-safe for those who hold a reference.
+ * <p>Threading: thread-safe while the caller holds a reference.
  */
 final class Database {
 

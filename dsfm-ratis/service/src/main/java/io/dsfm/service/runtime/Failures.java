@@ -10,7 +10,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 
 /**
- * Decides what becomes of a call that throws.
+ * Decides the outcome of a call that throws.
  *
  * <p>Determinism: a reply never contains an exception's text, which may differ between JVMs.
  */
@@ -33,7 +33,7 @@ final class Failures {
         this.outputBytesMax = outputBytesMax;
     }
 
-    /** Rethrows an error that other nodes may not get, even if a handler has wrapped it. */
+    /** Rethrows a nondeterministic error, even if a handler has wrapped it. */
     static void throwIfFatal(Throwable thrown) {
         Throwable cause = thrown;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {

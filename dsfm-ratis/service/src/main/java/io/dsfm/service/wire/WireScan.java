@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over an encoded message that validates it and finds out whether it is canonical. In doubt it says no, which
+ * One pass over an encoded message that validates it and finds out whether it is canonical. If unsure, it says no, which
  * only costs a {@link Rewriter} pass.
  */
 final class WireScan {

@@ -160,7 +160,7 @@ final class LibraryVersionsTest {
         return older.loadClass(LibraryProbe.class.getName()).getConstructor().newInstance();
     }
 
-    /** Loads these packages anew, looking in {@code first} before the library and its tests. */
+    /** Loads these packages again, looking in {@code first} before the library and its tests. */
     private static URLClassLoader loader(List<String> packages, URL first) {
         URL[] path = {first, locationOf(Canonical.class), locationOf(LibraryProbe.class)};
         return new URLClassLoader(path, LibraryVersionsTest.class.getClassLoader()) {

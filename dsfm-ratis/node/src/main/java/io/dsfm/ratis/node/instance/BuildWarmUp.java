@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads and compiles the code of a build before it takes over, since results would otherwise wait for that. It
- * rehearses the handover between two empty machines, and executes the log's latest inputs on the new one. No copy of
+ * runs the handover between two empty machines, and executes the log's latest inputs on the new one. No copy of
  * the state is needed, but code that only a real state reaches is loaded and not compiled.
  *
  * <p>Threading: the trial's thread; single use.

@@ -26,7 +26,7 @@ public final class UndecidedFallbacks {
     private final ArrayDeque<Fallback> taken = new ArrayDeque<>();
 
     private long added;
-    /** Saves ordinary inputs the lock. */
+    /** Lets ordinary inputs skip the lock. */
     private volatile boolean isEmpty = true;
 
     /** Records a fallback before it is queued. */

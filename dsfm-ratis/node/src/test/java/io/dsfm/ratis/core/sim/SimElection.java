@@ -51,7 +51,9 @@ final class SimElection {
     }
 
     void campaign(boolean preVoteFirst) {
-        if (!node.enrolment.isTakingPart() || !node.voters.votes() || (node.voters.members().voters() >> node.id & 1) == 0) {
+        if (!node.enrolment.isTakingPart()
+                || !node.voters.votes()
+                || (node.voters.members().voters() >> node.id & 1) == 0) {
             return;
         }
         EntryId last = disk.log.last();
@@ -90,7 +92,9 @@ final class SimElection {
             node.checker.onVote(node, request);
         }
         node.simulation.send(
-                node.id, from, new Wire.Vote(disk.term, request.isPreVote(), request.term(), isGranted, node.votes.watermark()));
+                node.id,
+                from,
+                new Wire.Vote(disk.term, request.isPreVote(), request.term(), isGranted, node.votes.watermark()));
     }
 
     private Verdict decide(Wire.VoteRequest request) {

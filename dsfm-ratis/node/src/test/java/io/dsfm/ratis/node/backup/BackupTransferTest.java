@@ -53,13 +53,13 @@ final class BackupTransferTest {
     void tellsWhyThereIsNothingAfterEmptyPieces() throws Exception {
         BackupTransfer sending = new BackupTransfer(5, PATIENCE, out -> {
             awaitChecked();
-            throw new IOException("planted");
+            throw new IOException("injected");
         });
         sending.start(ended::countDown);
         assertThat(next(sending).getData().isEmpty()).isTrue();
         checked.countDown();
 
-        assertThatThrownBy(() -> next(sending)).hasMessageContaining("planted");
+        assertThatThrownBy(() -> next(sending)).hasMessageContaining("injected");
     }
 
     private void awaitChecked() throws IOException {
