@@ -81,6 +81,14 @@ public interface StateMachineProvider {
     }
 
     /**
+     * The smallest {@code limits.output-bytes} that this variant needs. A node with a lower limit does not start. The
+     * default, 0, accepts any limit.
+     */
+    default int requiredOutputBytes() {
+        return 0;
+    }
+
+    /**
      * The application's class, if the state machines are a library's and call that class by reflection. The test kit then
      * checks its code instead of the library's. The default is the provider's own class, which means that there is none.
      */

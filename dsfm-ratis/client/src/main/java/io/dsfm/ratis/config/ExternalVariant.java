@@ -33,6 +33,11 @@ record ExternalVariant(String variant, StateMachineProvider model) implements St
     }
 
     @Override
+    public int requiredOutputBytes() {
+        return model.requiredOutputBytes();
+    }
+
+    @Override
     public byte[] schema() {
         return model.schema();
     }

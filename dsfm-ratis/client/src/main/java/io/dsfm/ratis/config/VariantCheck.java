@@ -7,6 +7,7 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,7 +53,7 @@ public final class VariantCheck {
      * @param where the configuration file, for messages
      * @param providers the providers on the class path
      * @throws ConfigException if the application or a variant is missing, the full instances implement different
-     *     specification versions, or a provider is invalid
+     *     specification versions, a provider is invalid, or it needs a higher output limit
      */
     public static Chosen choose(NodeConfig config, String where, Iterable<StateMachineProvider> providers)
             throws ConfigException {
@@ -67,6 +68,7 @@ public final class VariantCheck {
             (config.instances().get(i).isShadow() ? shadows : full).add(all.get(i));
         }
         check.requireOneVersion(where, full);
+        check.requireOutputBytes(where, config.limits().outputBytes(), all);
         check.throwIfAny();
         return new Chosen(List.copyOf(full), List.copyOf(shadows));
     }
@@ -219,6 +221,18 @@ public final class VariantCheck {
                     String.join(", ", variants.keySet())));
         }
         return provider;
+    }
+
+    private void requireOutputBytes(String where, int limit, List<StateMachineProvider> chosen) {
+        chosen.stream()
+                .max(Comparator.comparingInt(StateMachineProvider::requiredOutputBytes))
+                .filter(provider -> provider.requiredOutputBytes() > limit)
+                .ifPresent(provider -> problems.add(new Problem(
+                        where,
+                        "limits.output-bytes",
+                        "found " + SizeText.format(limit) + ", but version " + provider.specificationVersion() + " of '"
+                                + provider.application() + "' can produce larger outputs",
+                        "at least " + SizeText.format(provider.requiredOutputBytes()))));
     }
 
     private void requireOneVersion(String where, List<StateMachineProvider> chosen) {

@@ -153,6 +153,11 @@ public final class VariantJar implements StateMachineProvider {
     }
 
     @Override
+    public int requiredOutputBytes() {
+        return contextLoader.call(provider::requiredOutputBytes);
+    }
+
+    @Override
     public byte[] schema() {
         return contextLoader.call(provider::schema);
     }

@@ -11,8 +11,12 @@ import org.junit.jupiter.api.Test;
 
 final class VariantCheckTest {
 
-    private record Provider(String application, String variant, int specificationVersion)
+    private record Provider(String application, String variant, int specificationVersion, int requiredOutputBytes)
             implements StateMachineProvider {
+
+        Provider(String application, String variant, int specificationVersion) {
+            this(application, variant, specificationVersion, 0);
+        }
 
         @Override
         public StateMachine create() {
@@ -68,6 +72,19 @@ final class VariantCheckTest {
                 .hasMessageContaining("'Counter'")
                 .hasMessageContaining("variant: found ''")
                 .hasMessageContaining("found 0");
+    }
+
+    @Test
+    void refusesAnOutputLimitBelowWhatAVariantNeeds() throws ConfigException {
+        NodeConfig config = config("counter", "fast", "large");
+        int limit = config.limits().outputBytes();
+
+        assertThat(VariantCheck.check(config, "n1.yaml", List.of(FAST, new Provider("counter", "large", 1, limit))))
+                .hasSize(2);
+        assertThatThrownBy(() -> VariantCheck.check(
+                        config, "n1.yaml", List.of(FAST, new Provider("counter", "large", 1, limit + 1))))
+                .hasMessageStartingWith("n1.yaml: limits.output-bytes: found 256KiB")
+                .hasMessageEndingWith("accepted: at least " + (limit + 1) + "B");
     }
 
     private static NodeConfig config(String application, String... variants) {

@@ -92,6 +92,11 @@ public final class ServiceProvider implements StateMachineProvider {
     }
 
     @Override
+    public int requiredOutputBytes() {
+        return definition.service().outputBytes();
+    }
+
+    @Override
     public byte[] schema() {
         return definition.schema().encode();
     }
