@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 final class VersionChange implements Runnable {
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** How long a dry run waits for a shadow that has just started. */
+    private static final long SHADOW_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long SHADOW_POLL_MILLIS = 50;
 
     private final Execution execution;
     private final Snapshots snapshots;
@@ -72,8 +78,30 @@ final class VersionChange implements Runnable {
         return "";
     }
 
-    /** The dry run: the instances try the version one after another, each on a copy of its state. */
+    /**
+     * The dry run: the instances try the version one after another, each on a copy of its state. It first gives the
+     * shadows of that version time to compare their first input.
+     */
     CompletableFuture<VersionTried> tryOut(int version, boolean keepStandby, Shadows shadows) {
+        long index = execution.feed().committed().index();
+        long endNanos = System.nanoTime() + SHADOW_WAIT_NANOS;
+        return when(() -> version() == version
+                        || System.nanoTime() - endNanos >= 0
+                        || shadows.agents().stream()
+                                .noneMatch(agent -> agent.provider().specificationVersion() == version
+                                        && agent.isAboutToCompare(index)))
+                .thenCompose(ready -> tryOutNow(version, keepStandby, shadows));
+    }
+
+    private static CompletableFuture<Void> when(BooleanSupplier condition) {
+        return condition.getAsBoolean()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(
+                                () -> {}, CompletableFuture.delayedExecutor(SHADOW_POLL_MILLIS, TimeUnit.MILLISECONDS))
+                        .thenCompose(later -> when(condition));
+    }
+
+    private CompletableFuture<VersionTried> tryOutNow(int version, boolean keepStandby, Shadows shadows) {
         VersionTried.Builder tried = VersionTried.newBuilder().setPresentVersion(version());
         if (version() == version) {
             return CompletableFuture.completedFuture(tried.build());

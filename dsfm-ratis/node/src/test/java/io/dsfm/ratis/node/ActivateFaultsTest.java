@@ -189,6 +189,20 @@ final class ActivateFaultsTest extends VersionedGroup {
     }
 
     @Test
+    void aTrialWaitsForAShadowThatHasJustStarted() throws Exception {
+        try (TestGroup group = group(1, "").start()) {
+            try (GroupClient client = group.client()) {
+                pay(client, 1);
+            }
+
+            VersionTried tried = ask(group, "n1", node -> node.tryVersion(2));
+
+            assertThat(tried.getTrouble()).isEmpty();
+            assertThat(tried.getCompared()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void answersOfBeforeTheChangeAreGivenAgain() throws Exception {
         try (TestGroup group = group(1, "").start()) {
             String leader = group.awaitLeader();

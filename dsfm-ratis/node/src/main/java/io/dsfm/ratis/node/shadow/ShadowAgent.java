@@ -73,6 +73,8 @@ public final class ShadowAgent {
     private volatile @Nullable VersionPair running;
     private volatile Cursor cursor = new Cursor(0, 0, 0);
     private volatile String problem = "";
+    /** The commit index at which the shadow last had nothing left to compare; -1 before that. */
+    private volatile long caughtUpIndex = -1;
     /** When the current entry started executing; 0 between entries. */
     private volatile long busySinceNanos;
 
@@ -305,6 +307,7 @@ public final class ShadowAgent {
                 throw e;
             }
             if (batch == null) {
+                caughtUpIndex = committed;
                 if (pair.isComparing()) {
                     pin.close();
                 }
@@ -355,6 +358,16 @@ public final class ShadowAgent {
     /** Whether the group now runs the shadow's version, so that there is nothing left to compare. */
     public boolean isInUse() {
         return isInUse;
+    }
+
+    /** Whether the shadow has compared nothing yet, but is still working through the log up to {@code index}. */
+    public boolean isAboutToCompare(long index) {
+        VersionComparison found = differences();
+        return !isStopped
+                && !isInUse
+                && caughtUpIndex < index
+                && found.getCompared() == 0
+                && found.getTrouble().isEmpty();
     }
 
     public StateMachineProvider provider() {
