@@ -88,7 +88,7 @@ final class TailCommand extends GroupCommand {
         if (count != null && count < 1) {
             throw usageError("--count: found " + count + "; accepted: a number from 1");
         }
-        TextFormat format = text.format(group);
+        TextFormat format = text.resultFormat(group);
         StreamOptions options = StreamOptions.builder(group.addresses())
                 .group(group.group())
                 .groupId(group.groupId())

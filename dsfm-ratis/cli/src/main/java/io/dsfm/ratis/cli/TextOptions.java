@@ -41,34 +41,38 @@ final class TextOptions {
         return json;
     }
 
-    /**
-     * Finds the text format, asking the group for its application if necessary. Picks the newest version on the class
-     * path or in the configuration, because it can also format the results of older versions.
-     */
-    TextFormat format(GroupOptions group) throws ConfigException, CommandException {
-        return hexadecimal ? TextFormat.HEXADECIMAL : newest(builds(group)).textFormat();
+    /** Finds the text format for requests and their replies, asking the group for its application if necessary. */
+    TextFormat requestFormat(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
+        return formats(group).get(0);
+    }
+
+    /** Like {@link #requestFormat}, for a stream of results that may come from several versions. */
+    TextFormat resultFormat(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
+        List<TextFormat> formats = formats(group);
+        return formats.size() == 1 ? formats.get(0) : new VersionedResults(formats);
     }
 
     /**
-     * Like {@link #format}, for a command that sends a request. Builds with a schema have one format per version, and a
-     * shadow's may be incompatible, so this picks the active version if there is a choice.
+     * Returns the formats, best first. Without a schema, the newest version's also covers older versions. Builds with a
+     * schema have one format per version, and a shadow's may be incompatible, so the active version comes first.
      */
-    TextFormat requestFormat(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
+    private List<TextFormat> formats(GroupOptions group)
+            throws ConfigException, CommandException, InterruptedException {
         if (hexadecimal) {
-            return TextFormat.HEXADECIMAL;
+            return List.of(TextFormat.HEXADECIMAL);
         }
         List<StateMachineProvider> builds = builds(group);
         StateMachineProvider newest = newest(builds);
         if (builds.stream().allMatch(build -> build.specificationVersion() == newest.specificationVersion())
                 || newest.schema().length == 0) {
-            return newest.textFormat();
+            return List.of(newest.textFormat());
         }
         int active = NodeRequests.activeVersion(group);
         return builds.stream()
-                .filter(build -> build.specificationVersion() == active)
-                .findFirst()
-                .orElse(newest)
-                .textFormat();
+                .sorted(Comparator.comparing((StateMachineProvider build) -> build.specificationVersion() != active)
+                        .thenComparing(StateMachineProvider::specificationVersion, Comparator.reverseOrder()))
+                .map(StateMachineProvider::textFormat)
+                .toList();
     }
 
     private static StateMachineProvider newest(List<StateMachineProvider> builds) {
