@@ -3,7 +3,6 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.cli.ReplayVariants.Named;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
-import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.config.VariantCheck;
@@ -107,7 +106,7 @@ final class ReplayCommand extends DsfmCommand {
                 names = "--variant",
                 paramLabel = "NAME",
                 description =
-                        "The variant to run (default: the first in the configuration, or the application's only one).")
+                        "The variant to run (default: the first in the configuration that executes the data's version, or the application's only one).")
         private @Nullable String variant;
 
         @Option(
@@ -209,16 +208,19 @@ final class ReplayCommand extends DsfmCommand {
 
     /** Returns the variants named by the options or the configuration; empty if neither names one. */
     private List<Named> named(StoredData data, @Nullable NodeConfig config) throws Exception {
-        List<String> names = configured(config);
+        ReplayVariants available = variants(data, config);
+        List<String> names;
         if (variants != null && variants.variant != null) {
             names = List.of(variants.variant);
         } else if (variants != null && variants.compared != null) {
             names = variants.compared;
+        } else {
+            return available.configured();
         }
         if (variants != null && variants.compared != null && names.size() != 2) {
             throw usageError("--compare: found " + names.size() + " variants; accepted: two, as in A,B");
         }
-        return variants(data, config).find(names);
+        return available.find(names);
     }
 
     private static ReplayVariants variants(StoredData data, @Nullable NodeConfig config) throws Exception {
@@ -284,17 +286,6 @@ final class ReplayCommand extends DsfmCommand {
                     .forEach(out::println);
         }
         return DifferencesCommand.exitCode(List.of(found));
-    }
-
-    /** Returns the first full instance that does not run as an external command. */
-    private static List<String> configured(@Nullable NodeConfig config) {
-        return config == null
-                ? List.of()
-                : config.fullInstances().stream()
-                        .filter(instance -> !instance.hasProgram())
-                        .map(InstanceProfile::label)
-                        .limit(1)
-                        .toList();
     }
 
     /** Returns the application's only variant, or fails if it has several. */

@@ -8,11 +8,13 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.version.Builds;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,26 @@ final class ReplayVariants {
             found.add(new Named(name, jar == null ? onClassPath(variant, names) : open(jar, variant)));
         }
         return found;
+    }
+
+    /**
+     * Returns the default variant, if there is a configuration: its first full instance that is not an external command.
+     * After an activation, a shadow's build may be the only one that executes the data's version, and is chosen instead.
+     */
+    List<Named> configured() throws ConfigException {
+        List<Named> first = List.of();
+        if (config != null) {
+            for (InstanceProfile instance : Stream.concat(config.fullInstances().stream(), config.shadows().stream())
+                    .filter(each -> !each.hasProgram())
+                    .toList()) {
+                List<Named> found = find(List.of(instance.label()));
+                if (Builds.executes(found.get(0).provider(), data.specificationVersion())) {
+                    return found;
+                }
+                first = first.isEmpty() && !instance.isShadow() ? found : first;
+            }
+        }
+        return first;
     }
 
     /** Returns every available provider of the application, starting with those in the configuration's jars. */
