@@ -190,12 +190,20 @@ final class ActivateFaultsTest extends VersionedGroup {
 
     @Test
     void aTrialWaitsForAShadowThatHasJustStarted() throws Exception {
-        try (TestGroup group = group(1, "").start()) {
+        Path gate = directory.resolve("gate");
+        try (TestGroup group = group(1, "gate " + gate).start()) {
             try (GroupClient client = group.client()) {
                 pay(client, 1);
             }
 
-            VersionTried tried = ask(group, "n1", node -> node.tryVersion(2));
+            VersionTried tried;
+            try (NodeClient node =
+                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                CompletableFuture<VersionTried> asked = node.tryVersion(2);
+                node.glance().get(30, TimeUnit.SECONDS); // the node handles a connection's requests in order
+                Files.createFile(gate);
+                tried = asked.get(60, TimeUnit.SECONDS);
+            }
 
             assertThat(tried.getTrouble()).isEmpty();
             assertThat(tried.getCompared()).isEqualTo(1);
