@@ -127,6 +127,7 @@
              of one failure), FutureReturnValueIgnored (Netty writes), OperatorPrecedence (shifts and masks). -->
         <error-prone.arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:ArrayRecordComponent:OFF -Xep:DoNotCallSuggester:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF ${error-prone.newer}</error-prone.arg>
         <error-prone.newer/>
+        <lint.deprecation>deprecation</lint.deprecation>
 
         <!-- The launcher's options for applications that use Agrona. Tests run without them, unless their module sets
              test.opens. The newer-jdk profile adds jvm.natives. -->
@@ -534,7 +535,7 @@
                              Prone claims no annotation), classfile and path (third-party jars), options, serial (exceptions
                              are never serialized), try (unused resources). -->
                         <compilerArgs>
-                            <arg>-Xlint:auxiliaryclass,cast,dep-ann,deprecation,divzero,empty,fallthrough,finally,overloads,overrides,preview,rawtypes,removal,static,strictfp,synchronization,text-blocks,unchecked,varargs</arg>
+                            <arg>-Xlint:auxiliaryclass,cast,dep-ann,${lint.deprecation},divzero,empty,fallthrough,finally,overloads,overrides,preview,rawtypes,removal,static,strictfp,synchronization,text-blocks,unchecked,varargs</arg>
                             <!-- Avoids generating a class for each string concatenation while a node starts. -->
                             <arg>-XDstringConcat=inline</arg>
                         </compilerArgs>

@@ -17,6 +17,8 @@
 
     <properties>
         <java.module.name>io.dsfm.service</java.module.name>
+        <!-- The code that protoc generates for the tests' group fields calls deprecated methods. -->
+        <lint.deprecation>-deprecation</lint.deprecation>
     </properties>
 
     <dependencies>
@@ -68,21 +70,6 @@
 
     <build>
         <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <executions>
-                    <!-- The code that protoc generates for the tests' group fields calls deprecated methods. -->
-                    <execution>
-                        <id>default-testCompile</id>
-                        <configuration>
-                            <compilerArgs combine.children="append">
-                                <arg>-Xlint:-deprecation</arg>
-                            </compilerArgs>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
             <plugin>
                 <groupId>io.github.ascopes</groupId>
                 <artifactId>protobuf-maven-plugin</artifactId>

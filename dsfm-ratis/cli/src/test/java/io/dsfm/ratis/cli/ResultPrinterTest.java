@@ -93,8 +93,9 @@ final class ResultPrinterTest {
         ResultText text = new ResultText(TextFormat.HEXADECIMAL, true);
 
         assertThat(text.line(result(7, new Result.Event(3, new byte[] {5}))))
-                .isEqualTo("{\"requestNumber\":1,\"index\":2,\"sequence\":7,\"timestampNanos\":4,\"reply\":\"0102\","
-                        + "\"replyHex\":\"0102\",\"events\":[{\"type\":3,\"text\":\"3 05\",\"hex\":\"05\"}]}");
+                .isEqualTo(
+                        "{\"requestNumber\":1,\"index\":2,\"sequence\":7,\"timestampNanos\":4,\"reply\":\"0102\","
+                                + "\"replyHex\":\"0102\",\"events\":[{\"type\":3,\"name\":\"3\",\"text\":\"3 05\",\"hex\":\"05\"}]}");
         assertThat(text.answer(new byte[] {1})).isEqualTo("{\"answer\":\"01\",\"answerHex\":\"01\"}");
         assertThat(text.failure("a \"b\"")).isEqualTo("{\"error\":\"a \\\"b\\\"\"}");
     }
