@@ -23,6 +23,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -125,7 +126,10 @@ final class Terminal implements AutoCloseable {
         Path home = Files.createDirectories(directory.resolve("dsfm"));
         Path launcher = Files.copy(LAUNCHER, home.resolve("dsfm"));
         // The build's CDS archive applies only to the jars in their original order.
-        String jars = String.join(File.pathSeparator, JvmFlags.jars().toList());
+        // The node's tests register an application with the same name as the tutorial's.
+        String jars = JvmFlags.jars()
+                .filter(jar -> !(hasMaven && jar.endsWith("-tests.jar")))
+                .collect(Collectors.joining(File.pathSeparator));
         Files.writeString(
                 launcher,
                 Files.readString(launcher)
@@ -174,7 +178,7 @@ final class Terminal implements AutoCloseable {
                 .append("'\n");
         script.append("export DSFM_CLASSPATH= DSFM_CACHE=off\n");
         script.append("export DSFM_JAVA_OPTS='")
-                .append(CHEAP + " " + String.join(" ", DsfmProcesses.archiveFlags()))
+                .append(hasMaven ? CHEAP : CHEAP + " " + String.join(" ", DsfmProcesses.archiveFlags()))
                 .append("'\n");
         String ports = changePorts();
         for (int i = 0; i < commands.size(); i++) {
