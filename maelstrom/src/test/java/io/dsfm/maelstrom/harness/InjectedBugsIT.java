@@ -9,6 +9,7 @@ import io.dsfm.maelstrom.harness.fault.FaultKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** The checkers refute each wrong node and accept the right one. */
 @Execution(ExecutionMode.CONCURRENT) // each run waits more than it computes
+@Tag("lab")
 final class InjectedBugsIT {
 
     /** A busy machine does little in a short run: then the wrong node had no occasion, and gets a longer one. */
