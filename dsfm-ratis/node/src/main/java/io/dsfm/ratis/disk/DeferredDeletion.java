@@ -104,7 +104,7 @@ public final class DeferredDeletion implements AutoCloseable {
         try (FileChannel channel = truncation.channel()) {
             truncation.run();
         } catch (IOException e) {
-            LOG.debug("cannot truncate deleted file, freeing it at once: {}", e.toString());
+            LOG.debug("cannot truncate deleted file, freeing it in one step: {}", e.toString());
         }
     }
 

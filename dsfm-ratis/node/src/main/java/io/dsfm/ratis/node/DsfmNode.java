@@ -283,7 +283,7 @@ public final class DsfmNode implements AutoCloseable {
             try {
                 stop();
             } finally {
-                lifecycle.endStop(); // even after an error, so that nobody waits forever
+                lifecycle.endStop(); // even after an error, so that no caller waits forever
             }
         }
     }
