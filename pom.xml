@@ -36,7 +36,11 @@
         <module>dsfm-ratis/service</module>
         <module>dsfm-ratis/service-disk</module>
         <module>dsfm-ratis/node</module>
+        <module>dsfm-ratis/api-port</module>
         <module>dsfm-ratis/cli</module>
+        <module>dsfm-ratis/export</module>
+        <module>dsfm-ratis/export-kafka</module>
+        <module>dsfm-ratis/export-command</module>
         <module>dsfm-ratis/shaded</module>
         <module>dsfm-ratis/bench</module>
         <module>dsfm-ratis</module>
@@ -67,16 +71,19 @@
         <!-- Libraries -->
         <agrona.version>2.6.0</agrona.version>
         <asm.version>9.10.1</asm.version>
+        <grpc.version>1.86.0</grpc.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jackson.version>2.22.3</jackson.version>
         <jgrapht.version>1.5.2</jgrapht.version>
         <jctools.version>4.0.7</jctools.version>
         <jspecify.version>1.0.1</jspecify.version>
+        <kafka.version>4.3.2</kafka.version>
         <logback.version>1.5.38</logback.version>
         <metrics.version>4.2.40</metrics.version>
         <!-- The native epoll jars of 4.2.19 and 4.2.20 are not available. -->
         <netty.version>4.2.18.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
+        <postgresql.version>42.7.15</postgresql.version>
         <prometheus.version>1.10.0</prometheus.version>
         <gson.version>2.13.1</gson.version>
         <protobuf.version>4.36.2</protobuf.version>
@@ -188,6 +195,26 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-api-port-unshaded</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-export</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-export-command</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-export-kafka</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-ratis</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -220,6 +247,13 @@
                 <groupId>com.fasterxml.jackson</groupId>
                 <artifactId>jackson-bom</artifactId>
                 <version>${jackson.version}</version>
+                <type>pom</type>
+                <scope>import</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.grpc</groupId>
+                <artifactId>grpc-bom</artifactId>
+                <version>${grpc.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>
@@ -334,6 +368,16 @@
                 <groupId>org.agrona</groupId>
                 <artifactId>agrona</artifactId>
                 <version>${agrona.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.apache.kafka</groupId>
+                <artifactId>kafka-clients</artifactId>
+                <version>${kafka.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.postgresql</groupId>
+                <artifactId>postgresql</artifactId>
+                <version>${postgresql.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.jctools</groupId>
