@@ -1,0 +1,118 @@
+package io.dsfm.ratis.api.call;
+
+import io.dsfm.ratis.client.Release;
+import io.dsfm.ratis.tls.Caller;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who makes a call, and what its headers ask for.
+ *
+ * @param caller the original caller, whose rights apply
+ * @param key the idempotency key, without quotes; null for none
+ * @param release the release level that the caller asks for; null for the group's
+ * @param timeout the time until the caller's deadline; null for the default
+ */
+public record CallOptions(
+        Caller caller,
+        @Nullable String key,
+        @Nullable Release release,
+        @Nullable Duration timeout) {
+
+    /** The request header that carries the idempotency key. */
+    public static final String KEY_HEADER = "idempotency-key";
+
+    /** The request header that asks for a stricter release level. */
+    public static final String RELEASE_HEADER = "dsfm-release";
+
+    private static final int KEY_CHARS_MAX = 255;
+
+    /**
+     * Reads the options from a call's headers.
+     *
+     * @param headers returns all values of the header with the given lower-case name; empty if it is absent
+     * @throws Refusal if a header is repeated or invalid
+     */
+    public static CallOptions parse(Caller caller, Function<String, List<String>> headers, @Nullable Duration timeout)
+            throws Refusal {
+        String key = single(KEY_HEADER, headers);
+        String release = single(RELEASE_HEADER, headers);
+        return new CallOptions(
+                caller, key == null ? null : key(key), release == null ? null : release(release), timeout);
+    }
+
+    private static @Nullable String single(String name, Function<String, List<String>> headers) throws Refusal {
+        List<String> values = headers.apply(name);
+        if (values.size() > 1) {
+            throw new Refusal(
+                    Status.Code.INVALID_ARGUMENT,
+                    "repeated header: " + name + "=" + Refusal.quote(values.get(0)) + " and "
+                            + Refusal.quote(values.get(1)) + ", accepted: one value");
+        }
+        return values.isEmpty() ? null : values.get(0).strip();
+    }
+
+    /** A proxy or client library may join repeated headers with a comma, so a bare key cannot contain one. */
+    private static String key(String value) throws Refusal {
+        String key = value.startsWith("\"") ? unquote(value) : value.indexOf(',') < 0 ? value : null;
+        if (key == null || key.isBlank() || key.length() > KEY_CHARS_MAX || !isPrintableAscii(key)) {
+            throw invalid(
+                    KEY_HEADER,
+                    value,
+                    "one key of 1 to " + KEY_CHARS_MAX
+                            + " printable ASCII characters, such as a UUID, in double quotes if it contains a comma");
+        }
+        return key;
+    }
+
+    /** Decodes a string of RFC 8941, section 3.3.3. Returns null if it is malformed. */
+    private static @Nullable String unquote(String value) {
+        StringBuilder key = new StringBuilder();
+        boolean escaped = false;
+        for (int i = 1; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (escaped) {
+                if (c != '"' && c != '\\') {
+                    return null;
+                }
+                key.append(c);
+                escaped = false;
+            } else if (c == '"') {
+                return i == value.length() - 1 ? key.toString() : null;
+            } else if (c == '\\') {
+                escaped = true;
+            } else {
+                key.append(c);
+            }
+        }
+        return null;
+    }
+
+    private static boolean isPrintableAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Release release(String value) throws Refusal {
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "committed" -> Release.COMMITTED;
+            case "covered" -> Release.COVERED;
+            case "local" -> Release.LOCAL;
+            default -> throw invalid(RELEASE_HEADER, value, "committed, covered, local");
+        };
+    }
+
+    private static Refusal invalid(String name, String value, String accepted) {
+        return new Refusal(
+                Status.Code.INVALID_ARGUMENT,
+                "invalid header: " + name + "=" + Refusal.quote(value) + ", accepted: " + accepted);
+    }
+}

@@ -1,0 +1,25 @@
+package io.dsfm.ratis.api.call;
+
+/** Whether the state machine executed a call. A status code alone cannot say, because a handler may choose any code. */
+public enum Fate {
+    /** The state machine executed the call, and either answered or rejected it. */
+    EXECUTED("executed"),
+    /** This attempt was not executed and never will be. */
+    NOT_EXECUTED("not-executed"),
+    /** The call may have been executed, or may still be. */
+    UNKNOWN("unknown");
+
+    /** The response header or trailer that carries {@link #text()}. */
+    public static final String HEADER = "dsfm-outcome";
+
+    private final String text;
+
+    Fate(String text) {
+        this.text = text;
+    }
+
+    /** Returns the value of the {@value #HEADER} header. */
+    public String text() {
+        return text;
+    }
+}

@@ -1,0 +1,33 @@
+package io.dsfm.ratis.api.call;
+
+import io.grpc.Status;
+
+/** A call was refused before it was forwarded, so it was not executed. Has no stack trace, because callers cause it. */
+public final class Refusal extends Exception {
+
+    private static final long serialVersionUID = 1;
+    private static final int QUOTED_CHARS_MAX = 80;
+
+    private final Status.Code code;
+    private final String reason;
+
+    /** Creates a refusal with the status that the caller gets. */
+    public Refusal(Status.Code code, String message) {
+        super(message, null, false, false);
+        this.code = code;
+        this.reason = message;
+    }
+
+    /** Returns the answer for the caller. */
+    public Answer answer() {
+        return Answer.notExecuted(code, reason);
+    }
+
+    /** Quotes a caller's text for a message. Long text is cut off, so that the message fits into a trailer. */
+    public static String quote(String text) {
+        if (text.codePointCount(0, text.length()) <= QUOTED_CHARS_MAX) {
+            return '"' + text + '"';
+        }
+        return '"' + text.substring(0, text.offsetByCodePoints(0, QUOTED_CHARS_MAX)) + "\"...";
+    }
+}
