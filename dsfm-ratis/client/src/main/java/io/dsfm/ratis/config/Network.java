@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param http the listen address of the HTTP port; null for the node's {@code http-address}
  * @param tunnels whether clients may reach other members through this node's client port
  * @param external the members' addresses for clients outside the group's network, by node id
+ * @param api the API port; null (default) for none
  */
 public record Network(
         @Nullable HostPort raft,
         @Nullable HostPort client,
         @Nullable HostPort http,
         boolean tunnels,
-        Map<String, HostPort> external) {
+        Map<String, HostPort> external,
+        @Nullable Api api) {
 
     /** Listens at the advertised addresses. */
     public static final Network DEFAULT = new Network(null, null, null, true, Map.of());
@@ -27,6 +29,21 @@ public record Network(
     /** Copies the map. */
     public Network {
         external = Map.copyOf(external);
+    }
+
+    /** Creates settings without an API port. */
+    public Network(
+            @Nullable HostPort raft,
+            @Nullable HostPort client,
+            @Nullable HostPort http,
+            boolean tunnels,
+            Map<String, HostPort> external) {
+        this(raft, client, http, tunnels, external, null);
+    }
+
+    /** Returns a copy with the given API port; null for none. */
+    public Network withApi(@Nullable Api port) {
+        return new Network(raft, client, http, tunnels, external, port);
     }
 
     /** Returns the node's entry with its listen addresses in place of the advertised ones. */

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code listen} section. */
+/** Reads the {@code listen} and {@code api} sections. */
 final class NetworkReader {
 
     private static final String HOST_FORM =
@@ -16,7 +16,7 @@ final class NetworkReader {
 
     private NetworkReader() {}
 
-    /** Reads the section. {@code self} is null if this node's entry is invalid. */
+    /** Reads the sections. {@code self} is null if this node's entry is invalid. */
     static Network read(YamlSection root, NodeConfig.@Nullable Member self, Map<String, HostPort> external) {
         YamlSection section = root.section("listen", "host");
         String host = section.text("host", HOST, HOST_RULE, "");
@@ -31,7 +31,39 @@ final class NetworkReader {
         }
         boolean tunnels = section.choice("tunnels", List.of("on", "off"), "on").equals("on");
         section.end();
-        return new Network(raft, client, http, tunnels, external);
+        Network network = new Network(raft, client, http, tunnels, external);
+        return network.withApi(api(root, self == null ? null : network.listening(self)));
+    }
+
+    private static @Nullable Api api(YamlSection root, NodeConfig.@Nullable Member listening) {
+        if (!root.isGiven("api") || root.isText("api", "off")) {
+            return null;
+        }
+        YamlSection section = root.section("api", "address");
+        HostPort address = section.address("address");
+        int calls = (int) section.count("max-calls", 1, 65_536, Api.DEFAULT_CALLS);
+        int connections = (int) section.count("max-connections", 1, 100_000, Api.DEFAULT_CONNECTIONS);
+        int bytes = (int) section.size("max-bytes", 1 << 20, 1 << 30, Api.DEFAULT_BYTES);
+        section.end();
+        if (address == null) {
+            return null;
+        }
+        if (address.host().equals("*")) {
+            section.reject("address", address, "0.0.0.0 or [::] as the host, to listen on all interfaces");
+        } else if (listening != null) {
+            rejectOverlap(section, address, "Raft", listening.raftAddress());
+            rejectOverlap(section, address, "client", listening.clientAddress());
+            rejectOverlap(section, address, "HTTP", listening.httpAddress());
+        }
+        return new Api(address, calls, connections, bytes);
+    }
+
+    private static void rejectOverlap(YamlSection section, HostPort api, String name, @Nullable HostPort other) {
+        if (other != null
+                && other.port() == api.port()
+                && (other.isWildcard() || api.isWildcard() || other.host().equals(api.host()))) {
+            section.reject("address", api, "a port of its own; this node's " + name + " port listens at " + other);
+        }
     }
 
     private static @Nullable HostPort address(

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS settings; null disables TLS
  * @param instances how each of the {@code variants} runs, in the same order
  * @param threads the idle strategy
- * @param network the listen addresses and external addresses
+ * @param network the listen addresses, external addresses and API port
  * @param bootstrap whether the node may start a new group automatically
  */
 public record NodeConfig(
@@ -57,9 +57,9 @@ public record NodeConfig(
         members = List.copyOf(members);
         variants = List.copyOf(variants);
         instances = List.copyOf(instances);
-        if (!variants.equals(variantsOf(instances))) {
+        if (!variants.equals(NodeConfigCopy.variantsOf(instances))) {
             throw new IllegalArgumentException("the instances do not match the variants: variants=" + variants
-                    + ", instances=" + variantsOf(instances));
+                    + ", instances=" + NodeConfigCopy.variantsOf(instances));
         }
     }
 
@@ -253,6 +253,16 @@ public record NodeConfig(
         return NodeConfigCopy.of(this, copy -> copy.network = addresses);
     }
 
+    /** Returns a copy with the given API port; null for none. */
+    public NodeConfig withApi(@Nullable Api port) {
+        return with(network.withApi(port));
+    }
+
+    /** Returns the settings of the API port, or null if it is off. */
+    public @Nullable Api api() {
+        return network.api();
+    }
+
     /** Returns the instances whose outputs can be released: all except the shadows. */
     public List<InstanceProfile> fullInstances() {
         return instances.stream().filter(instance -> !instance.isShadow()).toList();
@@ -272,10 +282,6 @@ public record NodeConfig(
     @SuppressWarnings("InlineMeSuggester") // the annotation would add a dependency
     public List<InstanceProfile> candidates() {
         return shadows();
-    }
-
-    static List<String> variantsOf(List<InstanceProfile> instances) {
-        return instances.stream().map(InstanceProfile::variant).toList();
     }
 
     /** Returns this node's entry in {@code members}. */

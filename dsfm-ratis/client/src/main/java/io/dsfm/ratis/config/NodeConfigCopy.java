@@ -31,6 +31,10 @@ final class NodeConfigCopy {
         bootstrap = original.bootstrap();
     }
 
+    static List<String> variantsOf(List<InstanceProfile> instances) {
+        return instances.stream().map(InstanceProfile::variant).toList();
+    }
+
     /** Returns the configuration with the given change. */
     static NodeConfig of(NodeConfig original, Consumer<NodeConfigCopy> change) {
         NodeConfigCopy copy = new NodeConfigCopy(original);
@@ -41,7 +45,7 @@ final class NodeConfigCopy {
                 original.dataDirectory(),
                 copy.members,
                 original.application(),
-                NodeConfig.variantsOf(copy.instances),
+                variantsOf(copy.instances),
                 copy.release,
                 copy.arbiter,
                 original.timeouts(),

@@ -51,6 +51,7 @@ public final class NodeConfigWriter {
         }
         members(lines, config);
         listen(lines, config.network());
+        api(lines, config.api());
         arbiter(lines, config.arbiter());
         timeouts(lines, config.timeouts());
         lines.section("threads");
@@ -137,6 +138,16 @@ public final class NodeConfigWriter {
             lines.addIfSet("  client", network.client());
             lines.addIfSet("  http", network.http());
             lines.add("  tunnels", quoted(network.tunnels() ? "on" : "off"));
+        }
+    }
+
+    private static void api(Lines lines, @Nullable Api api) {
+        if (api != null) {
+            lines.section("api");
+            lines.addIfSet("  address", api.address());
+            lines.add("  max-calls", api.maxCalls());
+            lines.add("  max-connections", api.maxConnections());
+            lines.add("  max-bytes", SizeText.format(api.maxBytes()));
         }
     }
 

@@ -1,0 +1,49 @@
+package io.dsfm.ratis.node.api;
+
+import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.tls.NodeTls;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node offers its API port.
+ *
+ * <p>Threading: any thread may call any method. None waits for the group.
+ */
+public interface ApiHost {
+
+    /** The node's configuration. */
+    NodeConfig config();
+
+    /** The port's settings. */
+    default Api api() {
+        return Objects.requireNonNull(config().api(), "the configuration has no api section");
+    }
+
+    /** The node's TLS settings; null for plaintext. */
+    @Nullable
+    NodeTls tls();
+
+    /** Returns a new builder for a client of the node's group, with the current members and the node's certificate. */
+    ClientOptions.Builder clientOptions();
+
+    /**
+     * The schema of the application version that the node runs; empty for a state machine that has none. Cheap, and the
+     * same array until the version changes. Callers must not modify it.
+     */
+    byte[] schema();
+
+    /** Whether the node passes its readiness check. */
+    boolean isReady();
+
+    /** Counts and logs that a caller lacks a right, and returns the message for the caller. */
+    String deny(Caller caller, Right right);
+
+    /** The node's metrics. */
+    MetricRegistry metrics();
+}

@@ -1,0 +1,14 @@
+package io.dsfm.ratis.node.api;
+
+import java.io.IOException;
+
+/** Starts API ports. Registered for {@link java.util.ServiceLoader}. */
+public interface ApiPortProvider {
+
+    /**
+     * Starts a port, and returns once it listens. Must not wait for the group, which may have no leader yet.
+     *
+     * @throws IOException if the address cannot be bound; nothing is left running
+     */
+    ApiPort start(ApiHost host) throws IOException;
+}
