@@ -101,7 +101,10 @@ final class ClientAgent implements NodeLink.Listener {
 
     void ask(PendingQuery question) {
         if (closed || !fatalError.isEmpty()) {
-            question.completeExceptionally(new RefusedException(closed ? "client is closed" : fatalError));
+            question.completeExceptionally(
+                    closed
+                            ? new RefusedException(RefusedException.Reason.CLOSED, "client is closed")
+                            : new RefusedException(fatalError));
             return;
         }
         queries.add(question);
@@ -123,7 +126,7 @@ final class ClientAgent implements NodeLink.Listener {
         }
         closed = true;
         session.close();
-        queries.close("client is closed");
+        queries.close(RefusedException.Reason.CLOSED, "client is closed");
         openings.close();
         alarm.cancel();
         Runnable end = () -> {
@@ -207,7 +210,7 @@ final class ClientAgent implements NodeLink.Listener {
         if (search.areAllIncompatible()) {
             fatalError = "no node is compatible with this client: " + search.lastFailure();
             session.onIncompatible(fatalError);
-            queries.close(fatalError);
+            queries.close(RefusedException.Reason.OTHER, fatalError);
             openings.complete(session, now, state());
             search.close();
             alarm.cancel();

@@ -139,8 +139,10 @@ final class ClientSession {
         } else if (input != null && input.length > maxInputBytes) {
             fail(
                     request,
-                    new RefusedException("input too long: sizeBytes=" + input.length + ", accepted: up to "
-                            + maxInputBytes + ", executed=no"));
+                    new RefusedException(
+                            RefusedException.Reason.TOO_LARGE,
+                            "input too long: sizeBytes=" + input.length + ", accepted: up to " + maxInputBytes
+                                    + ", executed=no"));
         } else {
             waiting.add(request);
             earliestDeadlineNanos = Math.min(earliestDeadlineNanos, request.deadlineNanos);
@@ -321,7 +323,7 @@ final class ClientSession {
         } else if (request.hasFailed()) {
             lose("number cannot be skipped: requestNumber=" + request.requestNumber + ", " + what);
         } else {
-            fail(request, request.failure(what));
+            fail(request, request.failure(Refusals.reason(refusal), what));
         }
     }
 
@@ -353,7 +355,7 @@ final class ClientSession {
             earliestDeadlineNanos = Math.min(earliestDeadlineNanos, request.deadlineNanos);
             return false;
         }
-        fail(request, request.failure("deadline passed: " + state));
+        fail(request, request.failure(RefusedException.Reason.DEADLINE, "deadline passed: " + state));
         return true;
     }
 
@@ -382,8 +384,8 @@ final class ClientSession {
 
     /** Fails all requests because the client was closed. */
     void close() {
-        endAll(request -> request.failure("client was closed"));
-        queue.end(() -> new RefusedException("client is closed"));
+        endAll(request -> request.failure(RefusedException.Reason.CLOSED, "client was closed"));
+        queue.end(() -> new RefusedException(RefusedException.Reason.CLOSED, "client is closed"));
     }
 
     private void endAll(Function<Request, GroupClientException> failure) {

@@ -4,6 +4,7 @@ import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.Transport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Submits inputs and queries to a group.
@@ -71,8 +72,21 @@ public interface GroupClient extends AutoCloseable {
     Submission submit(byte[] input, Release release, Duration deadline);
 
     /** Submits an input without blocking. Returns null if the window is full. */
-    @org.jspecify.annotations.Nullable
+    @Nullable
     CompletableFuture<Result> trySubmit(byte[] input);
+
+    /**
+     * Submits an input with options, such as an idempotency key. The future completes with the final result. Blocks
+     * while the window is full.
+     */
+    default CompletableFuture<Result> submit(byte[] input, SubmitOptions options) {
+        throw new UnsupportedOperationException("this client does not support SubmitOptions: " + getClass());
+    }
+
+    /** Like {@link #submit(byte[], SubmitOptions)}, but never blocks. Returns null if the window is full. */
+    default @Nullable CompletableFuture<Result> trySubmit(byte[] input, SubmitOptions options) {
+        throw new UnsupportedOperationException("this client does not support SubmitOptions: " + getClass());
+    }
 
     /**
      * Runs a linearizable query on the leader. The answer reflects every result that any client had seen before the

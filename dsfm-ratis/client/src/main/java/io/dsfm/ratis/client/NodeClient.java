@@ -319,7 +319,8 @@ public final class NodeClient implements AutoCloseable {
         try {
             eventLoop.execute(() -> send(question, answer));
         } catch (RejectedExecutionException e) {
-            answer.completeExceptionally(new RefusedException("client is closed: address=" + address));
+            answer.completeExceptionally(
+                    new RefusedException(RefusedException.Reason.CLOSED, "client is closed: address=" + address));
         }
         return answer;
     }
@@ -408,7 +409,7 @@ public final class NodeClient implements AutoCloseable {
             CompletableFuture<NodeFrame> answer = inFlight.remove(refusal.getCorrelationId());
             if (answer != null) {
                 answer.completeExceptionally(Refusals.exception(
-                        refusal.getMissingRight(),
+                        refusal,
                         "node refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail() + ", leader="
                                 + refusal.getLeader().getNode() + ", address=" + address));
             }

@@ -13,7 +13,7 @@ public final class NotPermittedException extends RefusedException {
     private final Right missing;
 
     NotPermittedException(String message, Right missing) {
-        super(message);
+        super(Reason.NOT_PERMITTED, message);
         this.missing = missing;
     }
 

@@ -37,8 +37,8 @@ final class PendingOpenTracker {
             } else if (opened != null) {
                 opening.complete(opened.getLastRequestNumber());
             } else if (opening.deadlineNanos <= nowNanos) {
-                opening.completeExceptionally(
-                        new RefusedException("deadline passed before the session was open: " + state));
+                opening.completeExceptionally(new RefusedException(
+                        RefusedException.Reason.DEADLINE, "deadline passed before the session was open: " + state));
             } else {
                 waiting.add(opening);
             }
@@ -46,7 +46,8 @@ final class PendingOpenTracker {
     }
 
     void close() {
-        waiting.forEach(opening -> opening.completeExceptionally(new RefusedException("client is closed")));
+        waiting.forEach(opening -> opening.completeExceptionally(
+                new RefusedException(RefusedException.Reason.CLOSED, "client is closed")));
         waiting = new ArrayList<>();
     }
 

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.client;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
@@ -96,28 +97,46 @@ final class PipelinedClient implements GroupClient {
     }
 
     private Request request(byte[] input, Release release, Duration deadline) {
-        requireNonNull(input, "input");
-        requireNonNull(release, "release");
-        long deadlineNanos = ClientClock.after(deadline);
+        return request(
+                input,
+                new SubmitOptions(requireNonNull(release, "release"), requireNonNull(deadline, "deadline"), null, ""));
+    }
+
+    @Override
+    public CompletableFuture<Result> submit(byte[] input, SubmitOptions submit) {
+        return request(input, submit);
+    }
+
+    private Request request(byte[] input, SubmitOptions submit) {
+        Request request = newRequest(input, submit);
         if (!queue.tryReserve()) {
             if (eventLoop.inEventLoop()) {
                 throw new IllegalStateException(
                         "window is full, and the client's own thread must not wait: window=" + options.window());
             }
-            GroupClientException failure = reserve(deadlineNanos);
+            GroupClientException failure = reserve(request.deadlineNanos);
             if (failure != null) {
-                Request refused = new Request(input, release, deadlineNanos);
-                refused.fail(failure);
-                return refused;
+                request.fail(failure);
+                return request;
             }
         }
-        return enqueue(input, release, deadlineNanos);
+        return enqueue(request);
+    }
+
+    private Request newRequest(byte[] input, SubmitOptions submit) {
+        Duration deadline = requireNonNullElse(submit.deadline(), options.deadline());
+        return new Request(requireNonNull(input, "input"), submit, ClientClock.after(deadline));
     }
 
     @Override
     public @Nullable CompletableFuture<Result> trySubmit(byte[] input) {
-        requireNonNull(input, "input");
-        return queue.tryReserve() ? enqueue(input, Release.GROUP, ClientClock.after(options.deadline())) : null;
+        return trySubmit(input, SubmitOptions.DEFAULT);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Result> trySubmit(byte[] input, SubmitOptions submit) {
+        Request request = newRequest(input, submit);
+        return queue.tryReserve() ? enqueue(request) : null;
     }
 
     @Override
@@ -167,8 +186,7 @@ final class PipelinedClient implements GroupClient {
         }
     }
 
-    private Request enqueue(byte[] input, Release release, long deadlineNanos) {
-        Request request = new Request(input, release, deadlineNanos);
+    private Request enqueue(Request request) {
         queue.add(request);
         if (!woken.get() && woken.compareAndSet(false, true)) {
             // If the event loop has stopped, the queue is closed and has already failed the request.
@@ -188,6 +206,7 @@ final class PipelinedClient implements GroupClient {
                 return null;
             }
             return new RefusedException(
+                    RefusedException.Reason.OVERLOADED,
                     "window was full until the deadline: window=" + options.window() + ", executed=no");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -205,6 +224,6 @@ final class PipelinedClient implements GroupClient {
     }
 
     private static RefusedException closed() {
-        return new RefusedException("client is closed");
+        return new RefusedException(RefusedException.Reason.CLOSED, "client is closed");
     }
 }

@@ -27,7 +27,8 @@ final class QueryTracker {
 
     void add(PendingQuery pending) {
         if (unanswered.size() == LIMIT) {
-            pending.completeExceptionally(new RefusedException("too many queries in flight: accepted: up to " + LIMIT));
+            pending.completeExceptionally(new RefusedException(
+                    RefusedException.Reason.OVERLOADED, "too many queries in flight: accepted: up to " + LIMIT));
             return;
         }
         lastCorrelationId++;
@@ -77,8 +78,7 @@ final class QueryTracker {
             case TOO_LARGE, INVALID, FAILED -> {
                 unanswered.remove(id);
                 pending.completeExceptionally(Refusals.exception(
-                        refusal.getMissingRight(),
-                        "query refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail()));
+                        refusal, "query refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail()));
                 return Verdict.CONTINUE;
             }
             case NOT_LEADER -> {
@@ -109,14 +109,15 @@ final class QueryTracker {
                 earliestDeadlineNanos = Math.min(earliestDeadlineNanos, pending.deadlineNanos);
                 return false;
             }
-            pending.completeExceptionally(new RefusedException("query deadline passed: " + state));
+            pending.completeExceptionally(
+                    new RefusedException(RefusedException.Reason.DEADLINE, "query deadline passed: " + state));
             return true;
         });
     }
 
     /** Fails all queries. */
-    void close(String why) {
-        unanswered.values().forEach(pending -> pending.completeExceptionally(new RefusedException(why)));
+    void close(RefusedException.Reason reason, String why) {
+        unanswered.values().forEach(pending -> pending.completeExceptionally(new RefusedException(reason, why)));
         unanswered.clear();
         toSend.clear();
     }

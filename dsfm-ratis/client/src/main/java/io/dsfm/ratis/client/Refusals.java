@@ -2,6 +2,7 @@ package io.dsfm.ratis.client;
 
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.proto.MissingRight;
+import io.dsfm.ratis.proto.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** Maps a node's refusals to client exceptions. */
@@ -10,9 +11,24 @@ final class Refusals {
     private Refusals() {}
 
     /** Returns a {@link NotPermittedException} if a right is missing, otherwise a plain {@link RefusedException}. */
-    static RefusedException exception(MissingRight missing, String message) {
-        Right right = right(missing);
-        return right == null ? new RefusedException(message) : new NotPermittedException(message, right);
+    static RefusedException exception(Refusal refusal, String message) {
+        Right right = right(refusal.getMissingRight());
+        return right == null
+                ? new RefusedException(reason(refusal), message)
+                : new NotPermittedException(message, right);
+    }
+
+    /** Returns the reason of a permanent refusal. */
+    static RefusedException.Reason reason(Refusal refusal) {
+        if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
+            return RefusedException.Reason.NOT_PERMITTED;
+        }
+        return switch (refusal.getReason()) {
+            case TOO_LARGE -> RefusedException.Reason.TOO_LARGE;
+            case INVALID -> RefusedException.Reason.INVALID;
+            case BUSY, TOO_MANY_SESSIONS -> RefusedException.Reason.OVERLOADED;
+            default -> RefusedException.Reason.OTHER;
+        };
     }
 
     /** Returns the missing right, or null if the refusal has another cause. */

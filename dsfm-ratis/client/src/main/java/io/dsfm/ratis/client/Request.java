@@ -1,5 +1,7 @@
 package io.dsfm.ratis.client;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +52,21 @@ final class Request extends CompletableFuture<Result> {
     @Nullable
     Result provisional;
 
+    /** The idempotency key; empty for none. */
+    final String key;
+
+    /** Whom the key belongs to; empty for this client's own certificate name. */
+    final String caller;
+
     Request(byte[] input, Release release, long deadlineNanos) {
+        this(input, SubmitOptions.DEFAULT.withRelease(release), deadlineNanos);
+    }
+
+    Request(byte[] input, SubmitOptions options, long deadlineNanos) {
         this.input = input;
-        this.release = release;
+        this.release = requireNonNullElse(options.release(), Release.GROUP);
+        this.key = requireNonNullElse(options.idempotencyKey(), "");
+        this.caller = key.isEmpty() ? "" : options.caller();
         this.deadlineNanos = deadlineNanos;
     }
 
@@ -74,9 +88,9 @@ final class Request extends CompletableFuture<Result> {
     }
 
     /** Creates the exception for a failure at this point. Its type says whether the input may have been executed. */
-    GroupClientException failure(String what) {
+    GroupClientException failure(RefusedException.Reason reason, String what) {
         String message = describe(what);
-        return mayBeExecuted() ? new IndeterminateException(message) : new RefusedException(message);
+        return mayBeExecuted() ? new IndeterminateException(message) : new RefusedException(reason, message);
     }
 
     /** Whether the request was sent and is not known to have been refused. */

@@ -16,7 +16,9 @@ record SessionLoss(String what, Function<String, GroupClientException> type) {
     static SessionLoss of(String what, @Nullable Right missing) {
         return new SessionLoss(
                 what,
-                missing == null ? SessionLostException::new : message -> new NotPermittedException(message, missing));
+                missing == null
+                        ? message -> new SessionLostException(message, false)
+                        : message -> new NotPermittedException(message, missing));
     }
 
     /** The exception for a request that was never sent. */
@@ -27,6 +29,6 @@ record SessionLoss(String what, Function<String, GroupClientException> type) {
     /** The exception for a submitted request: always {@link SessionLostException} if it may have been executed. */
     GroupClientException exception(Request request) {
         String message = request.describe(what);
-        return request.mayBeExecuted() ? new SessionLostException(message) : exception(message);
+        return request.mayBeExecuted() ? new SessionLostException(message, true) : exception(message);
     }
 }

@@ -1,0 +1,38 @@
+package io.dsfm.ratis.wire;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The syntax of an idempotency key, which both clients and nodes check. */
+public final class IdempotencyKeys {
+
+    /** The length limit of a key. */
+    public static final int KEY_CHARS_MAX = 255;
+
+    /** The length limit of the name of a key's caller. */
+    public static final int CALLER_CHARS_MAX = 2_048;
+
+    private static final String ACCEPTED = ", accepted: 1 to " + KEY_CHARS_MAX + " printable ASCII characters";
+
+    private IdempotencyKeys() {}
+
+    /** Returns what is wrong with a key or with the name of its caller, or null if both are well-formed. */
+    public static @Nullable String problem(String key, String caller) {
+        if (key.isEmpty() || key.length() > KEY_CHARS_MAX) {
+            return "invalid idempotency key: length=" + key.length() + ACCEPTED;
+        }
+        for (int i = 0; i < key.length(); i++) {
+            if (key.charAt(i) < ' ' || key.charAt(i) > '~') {
+                return String.format(
+                        Locale.ROOT,
+                        "invalid idempotency key: character=U+%04X, offset=%d%s",
+                        key.codePointAt(i),
+                        i,
+                        ACCEPTED);
+            }
+        }
+        return caller.length() > CALLER_CHARS_MAX
+                ? "caller name too long: length=" + caller.length() + ", accepted: up to " + CALLER_CHARS_MAX
+                : null;
+    }
+}
