@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DataDirectory;
@@ -13,6 +14,7 @@ import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.ProcessorCheck;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.Surroundings;
+import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.tls.NodeTls;
 import java.lang.management.ManagementFactory;
@@ -131,6 +133,7 @@ final class NodeCommand extends DsfmCommand {
         NodeTls.load(config, configFile.toString());
         // Checked here, so that mistakes are reported before anything is created.
         ProcessorCheck.check(config);
+        ApiPorts.check(config);
         ListenCheck.check(config);
         DataDirectory.check(config, chosen.version(config));
         return () -> DsfmNode.launch(config, joins, catalog, Surroundings.ofSockets(config));
@@ -147,12 +150,20 @@ final class NodeCommand extends DsfmCommand {
     private void announce(NodeConfig config) {
         announce("node " + config.node() + " of group " + config.group() + " serves clients at "
                 + config.self().clientAddress());
+        Api api = config.api();
+        if (api != null) {
+            announce("its API port serves gRPC and JSON at " + scheme(config) + api.address());
+        }
         HostPort http = config.self().httpAddress() == null
                 ? config.listening().httpAddress()
                 : config.self().httpAddress();
         if (http != null) {
-            announce("the group's live page is " + (config.tls() == null ? "http://" : "https://") + http + "/");
+            announce("the group's live page is " + scheme(config) + http + "/");
         }
+    }
+
+    private static String scheme(NodeConfig config) {
+        return config.tls() == null ? "http://" : "https://";
     }
 
     /** Prints a line, falling back to standard error, because a node can serve without standard output. */

@@ -16,6 +16,8 @@ import java.util.List;
  */
 public final class ListenCheck {
 
+    private static final String API = "api";
+
     private ListenCheck() {}
 
     /**
@@ -31,12 +33,17 @@ public final class ListenCheck {
         // All ports stay bound until the end, which also finds two listen addresses that overlap.
         try (ServerSocket raft = new ServerSocket();
                 ServerSocket client = new ServerSocket();
-                ServerSocket http = new ServerSocket()) {
+                ServerSocket http = new ServerSocket();
+                ServerSocket api = new ServerSocket()) {
             bind(config, raft, "raft", network.raft() != null, listening.raftAddress(), problems);
             bind(config, client, "client", network.client() != null, listening.clientAddress(), problems);
             HostPort httpAddress = listening.httpAddress();
             if (httpAddress != null) {
                 bind(config, http, "http", network.http() != null, httpAddress, problems);
+            }
+            Api settings = config.api();
+            if (settings != null) {
+                bind(config, api, API, true, settings.address(), problems);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a socket", e);
@@ -45,6 +52,15 @@ public final class ListenCheck {
             DataDirectory.findOtherProcess(config).ifPresent(problems::add);
             throw new ConfigException(problems);
         }
+    }
+
+    private static String key(NodeConfig config, String port, boolean isSeparate) {
+        if (port.equals(API)) {
+            return "api.address";
+        }
+        return isSeparate
+                ? "listen." + port
+                : "members[" + config.members().indexOf(config.self()) + "]." + port + "-address";
     }
 
     private static void bind(
@@ -65,9 +81,7 @@ public final class ListenCheck {
             boolean isForeign = !isSeparate && !String.valueOf(e.getMessage()).contains("in use");
             problems.add(new Problem(
                     "node " + config.node() + " of group " + config.group(),
-                    isSeparate
-                            ? "listen." + port
-                            : "members[" + config.members().indexOf(config.self()) + "]." + port + "-address",
+                    key(config, port, isSeparate),
                     "cannot listen at " + address + " (" + e.getMessage() + ")",
                     "an address of this machine with a free port"
                             + (isForeign ? "; in a container or behind NAT, set 'listen: 0.0.0.0'" : "")));

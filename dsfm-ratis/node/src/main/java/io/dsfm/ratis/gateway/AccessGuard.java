@@ -61,10 +61,8 @@ final class AccessGuard {
         if (needed == null || caller.may(needed)) {
             return null;
         }
-        String detail = "the right '" + needed.text() + "' is missing: " + caller.description()
-                + "; the nodes' configuration gives rights under 'permissions'";
-        MissingRight missing = missing(needed);
-        denials.add(missing, caller.name(), detail);
+        String detail = denials.add(caller, needed);
+        MissingRight missing = Denials.missing(needed);
         if (frame.hasSubscribe()) {
             StreamEnded ended = StreamEnded.newBuilder()
                     .setSubscriptionId(frame.getSubscribe().getSubscriptionId())
@@ -123,14 +121,5 @@ final class AccessGuard {
         if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
             denials.add(refusal.getMissingRight(), name(), refusal.getDetail() + ", " + caller.description());
         }
-    }
-
-    private static MissingRight missing(Right right) {
-        return switch (right) {
-            case SUBMIT -> MissingRight.MISSING_SUBMIT;
-            case QUERY -> MissingRight.MISSING_QUERY;
-            case FOLLOW -> MissingRight.MISSING_FOLLOW;
-            case ADMINISTER -> MissingRight.MISSING_ADMINISTER;
-        };
     }
 }

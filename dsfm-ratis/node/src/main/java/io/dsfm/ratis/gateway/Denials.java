@@ -2,7 +2,9 @@ package io.dsfm.ratis.gateway;
 
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.proto.MissingRight;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.EnumMap;
 import java.util.Locale;
@@ -30,6 +32,23 @@ public final class Denials {
                 meters.put(right, registry.meter("gateway.denials." + text(right)));
             }
         }
+    }
+
+    /** Records that a caller lacks a right, and returns the message for the caller. */
+    public String add(Caller caller, Right needed) {
+        String detail = "the right '" + needed.text() + "' is missing: " + caller.description()
+                + "; the nodes' configuration gives rights under 'permissions'";
+        add(missing(needed), caller.name(), detail);
+        return detail;
+    }
+
+    static MissingRight missing(Right right) {
+        return switch (right) {
+            case SUBMIT -> MissingRight.MISSING_SUBMIT;
+            case QUERY -> MissingRight.MISSING_QUERY;
+            case FOLLOW -> MissingRight.MISSING_FOLLOW;
+            case ADMINISTER -> MissingRight.MISSING_ADMINISTER;
+        };
     }
 
     void add(MissingRight right, String name, String detail) {

@@ -7,12 +7,14 @@ import io.dsfm.ratis.config.ListenCheck;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.gateway.Gateway;
+import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
 import io.dsfm.ratis.node.log.DiskFault;
 import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.thread.Fatal;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node: its Raft replica, its instances and its client port. {@link NodeState} describes its lifecycle.
+ * A running node: its Raft replica, its instances and its ports. {@link NodeState} describes its lifecycle.
  * To run a node inside a program, prefer {@code io.dsfm.ratis.embedded.EmbeddedNode}.
  *
  * <p>Threading: any thread may call any method.
@@ -137,6 +139,7 @@ public final class DsfmNode implements AutoCloseable {
         NodeConfig full = config.withInstances(config.fullInstances());
         InstalledBuilds builds = new InstalledBuilds(config, chosen, chosen.version(config));
         ProcessorCheck.check(config);
+        ApiPorts.check(config);
         if (surroundings.clients().usesSockets()) {
             ListenCheck.check(config); // fail before creating anything that needs closing
         }
@@ -161,11 +164,13 @@ public final class DsfmNode implements AutoCloseable {
             }
         };
         NodeParts parts = null;
+        Gateway gateway = null;
         try {
             PermissionCheck.require(config);
             StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network());
             parts = new NodeParts(lifecycle, stored, builds, surroundings, removed, fatal);
-            Gateway gateway = parts.start();
+            gateway = parts.start();
+            parts.ports.openApi(parts, builds, gateway); // the node already votes and stores entries
             LOG.info(
                     "node started: node={}, group={}, application={}, variants={}, release={}, clients={}, ratisGroup={}",
                     config.node(),
@@ -181,6 +186,9 @@ public final class DsfmNode implements AutoCloseable {
             ProcessorCheck.warn(config);
             return new DsfmNode(config, directory, parts, gateway, lifecycle, fatal);
         } catch (ConfigException | DamagedDataException | NodeStartException | RuntimeException | Error e) {
+            if (gateway != null) {
+                gateway.close();
+            }
             if (parts != null) {
                 parts.close();
             }
@@ -294,9 +302,11 @@ public final class DsfmNode implements AutoCloseable {
             return;
         }
         boolean hasFailed = previous == NodeState.FAILED;
+        long deadlineNanos = System.nanoTime() + config.timeouts().shutdown().toNanos();
         if (!hasFailed) {
-            transferLeadership();
+            transferLeadership(deadlineNanos);
         }
+        parts.ports.closeApi(Duration.ofNanos(hasFailed ? 0 : Math.max(0, deadlineNanos - System.nanoTime())));
         gateway.close();
         if (hasFailed) {
             parts.abort();
@@ -309,9 +319,8 @@ public final class DsfmNode implements AutoCloseable {
         LOG.info("node stopped: node={}, group={}", config.node(), config.group());
     }
 
-    private void transferLeadership() {
+    private void transferLeadership(long deadlineNanos) {
         long silentMillisMax = config.timeouts().electionMin().toMillis();
-        long deadlineNanos = System.nanoTime() + config.timeouts().shutdown().toNanos();
         List<String> successors = parts.leadership.successors(silentMillisMax);
         for (int i = 0; i < successors.size(); i++) {
             long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());

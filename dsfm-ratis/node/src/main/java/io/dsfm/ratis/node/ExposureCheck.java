@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import java.net.InetAddress;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,18 +72,20 @@ final class ExposureCheck {
     static String describe(NodeConfig config) {
         NodeConfig.Tls tls = config.tls();
         NodeConfig.Member self = config.listening();
+        Api api = config.api();
+        HostPort apiAddress = api == null ? null : api.address();
         if (tls == null) {
-            List<HostPort> open = nonLoopback(self.raftAddress(), self.clientAddress());
+            List<HostPort> open = nonLoopback(self.raftAddress(), self.clientAddress(), apiAddress);
             return open.isEmpty()
                     ? ""
                     : "anyone who can connect can read and change everything, because 'tls' is not configured: listens at "
                             + open;
         }
-        boolean isAnonymous = tls.clientCertificates() == NodeConfig.ClientCertificates.NONE
-                && !nonLoopback(self.clientAddress()).isEmpty();
+        List<HostPort> open = nonLoopback(self.clientAddress(), apiAddress);
+        boolean isAnonymous = tls.clientCertificates() == NodeConfig.ClientCertificates.NONE && !open.isEmpty();
         return isAnonymous
                 ? "anyone who can connect has full client access, because 'client-certificates' is none: listens at "
-                        + self.clientAddress()
+                        + open.stream().map(HostPort::toString).collect(Collectors.joining(", "))
                 : "";
     }
 
@@ -98,8 +102,9 @@ final class ExposureCheck {
                 && (tls == null || tls.permissions().isEmpty());
     }
 
-    private static List<HostPort> nonLoopback(HostPort... addresses) {
+    private static List<HostPort> nonLoopback(@Nullable HostPort... addresses) {
         return Stream.of(addresses)
+                .filter(Objects::nonNull)
                 .filter(address -> !isLoopback(new InetSocketAddress(address.host(), address.port())))
                 .toList();
     }

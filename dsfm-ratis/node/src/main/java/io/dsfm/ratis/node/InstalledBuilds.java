@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.version.Builds;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -96,6 +97,26 @@ final class InstalledBuilds {
     /** The builds that an instance can run: its configured build, then one for each other version of the shadows. */
     List<Build> of(int instance) {
         return ofInstances.get(instance);
+    }
+
+    /**
+     * The schema of a version, from the first build that executes the version and has one. A version that this node does
+     * not have, or does not know yet, gets the schema of its data.
+     */
+    byte[] schema(int active) {
+        List<StateMachineProvider> able = ofInstances.stream()
+                .flatMap(List::stream)
+                .map(Build::provider)
+                .filter(provider -> Builds.executes(provider, active))
+                .toList();
+        if (able.isEmpty() && active != version) {
+            return schema(version);
+        }
+        return able.stream()
+                .map(StateMachineProvider::schema)
+                .filter(schema -> schema.length > 0)
+                .findFirst()
+                .orElse(new byte[0]);
     }
 
     /** Chooses an instance's build of another version, given the shadows of that version. */

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.HostPort;
@@ -7,6 +8,8 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.http.HttpPort;
 import io.dsfm.ratis.live.LivePage;
+import io.dsfm.ratis.node.api.ApiPort;
+import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.log.RatisLogReader;
@@ -20,21 +23,25 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A node's client port and HTTP port, and the backup sender behind the client port.
+ * A node's client port, HTTP port and API port, and the backup sender behind the client port.
  *
  * <p>Threading: one thread opens and closes the ports. Any thread may report changes; they are ignored until the client
  * port is open.
  */
 final class NodePorts {
 
+    private static final Logger LOG = LoggerFactory.getLogger(NodePorts.class);
     /** How long a backup waits for its client, or for the entries that it must include. */
     private static final Duration BACKUP_TIMEOUT = Duration.ofSeconds(20);
 
     private volatile @Nullable Gateway gateway;
     private volatile @Nullable HttpPort http;
     private volatile @Nullable BackupSender backups;
+    private volatile @Nullable ApiPort api;
 
     /** Opens the HTTP port, if one is configured, and then the client port, which it returns. */
     Gateway open(NodeParts parts) throws ConfigException {
@@ -61,6 +68,37 @@ final class NodePorts {
             return opened;
         } catch (UncheckedIOException e) {
             throw cannotListen("client-address of " + config.node(), address, e);
+        }
+    }
+
+    /** Opens the API port, if one is configured. It forwards calls to client ports, so it opens last and closes first. */
+    void openApi(NodeParts parts, InstalledBuilds builds, Gateway clients) throws ConfigException {
+        NodeConfig config = parts.config;
+        Api settings = config.api();
+        if (settings != null) {
+            api = ApiPorts.start(new NodeApiHost(parts, builds, clients.denials()));
+            LOG.info(
+                    "API port started: node={}, group={}, address={}, tls={}",
+                    config.node(),
+                    config.group(),
+                    settings.address(),
+                    config.tls() != null);
+        }
+    }
+
+    /** Closes the API port, after waiting at most {@code timeout} for its calls. A failure does not stop the shutdown. */
+    void closeApi(Duration timeout) {
+        ApiPort open = api;
+        api = null;
+        if (open == null) {
+            return;
+        }
+        try (open) {
+            if (!timeout.isZero()) {
+                open.drain(timeout);
+            }
+        } catch (RuntimeException e) {
+            LOG.warn("the API port did not shut down cleanly", e);
         }
     }
 
@@ -166,7 +204,7 @@ final class NodePorts {
         };
     }
 
-    /** Closes everything except the client port, which the caller of {@link #open} closes first. */
+    /** Closes everything except the API port and the client port, which the caller closes first. */
     void close() {
         HttpPort open = http;
         if (open != null) {

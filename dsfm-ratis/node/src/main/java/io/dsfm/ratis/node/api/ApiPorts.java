@@ -1,0 +1,142 @@
+package io.dsfm.ratis.node.api;
+
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.ConfigException.Problem;
+import io.dsfm.ratis.config.NodeConfig;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.CodeSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds and starts the API port. It is on DSFM's own class path in an embedded node. In an installation, it is in the
+ * directory {@code api} next to the node's jar, and gets a class loader of its own: a node without the port then loads
+ * none of its libraries, and applications never see them.
+ *
+ * <p>Threading: thread-safe.
+ */
+public final class ApiPorts {
+
+    private static final String DIRECTORY = "api";
+
+    private ApiPorts() {}
+
+    /** Holds the class loader of this process's ports, which is created at first use. */
+    private static final class Installed {
+        static final ClassLoader LOADER = loader(ApiPorts.class.getClassLoader(), installedDirectory());
+    }
+
+    /**
+     * Checks that the port is installed, if the configuration asks for it. Loads none of its classes but the provider.
+     *
+     * @throws ConfigException if it is missing
+     */
+    public static void check(NodeConfig config) throws ConfigException {
+        if (config.api() != null) {
+            find(config, Installed.LOADER);
+        }
+    }
+
+    /**
+     * Starts the port that the host's configuration asks for.
+     *
+     * @throws ConfigException if the port is not installed, or cannot listen
+     */
+    public static ApiPort start(ApiHost host) throws ConfigException {
+        return start(host, Installed.LOADER);
+    }
+
+    static ApiPort start(ApiHost host, ClassLoader loader) throws ConfigException {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(loader); // for gRPC's own service lookups; the port's threads inherit it
+        try {
+            return find(host.config(), loader).get().start(host);
+        } catch (IOException e) {
+            throw problem(
+                    host.config(),
+                    "api.address",
+                    "cannot listen at " + host.api().address() + " ("
+                            + rootCause(e).getMessage() + ")",
+                    "an address of this machine with a free port");
+        } catch (ServiceConfigurationError | LinkageError e) {
+            throw unusable(host.config(), "the API port cannot be loaded: " + rootCause(e));
+        } finally {
+            thread.setContextClassLoader(before);
+        }
+    }
+
+    private static ServiceLoader.Provider<ApiPortProvider> find(NodeConfig config, ClassLoader loader)
+            throws ConfigException {
+        try {
+            return ServiceLoader.load(ApiPortProvider.class, loader).stream()
+                    .findFirst()
+                    .orElseThrow(() -> unusable(config, "the API port is not installed"));
+        } catch (ServiceConfigurationError | LinkageError e) {
+            throw unusable(config, "the API port cannot be loaded: " + rootCause(e));
+        }
+    }
+
+    /** Returns {@code parent} if it has a port or there are no jars, and otherwise a child with the directory's jars. */
+    static ClassLoader loader(ClassLoader parent, @Nullable Path directory) {
+        if (directory == null || parent.getResource("META-INF/services/" + ApiPortProvider.class.getName()) != null) {
+            return parent;
+        }
+        List<URL> jars = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
+            for (Path file : files) {
+                jars.add(file.toUri().toURL());
+            }
+        } catch (IOException e) {
+            return parent; // reported as not installed
+        }
+        jars.sort(Comparator.comparing(URL::toString));
+        return new URLClassLoader("dsfm-api", jars.toArray(URL[]::new), parent);
+    }
+
+    /** Returns null if the node's classes are not in a file of their own, for example in a nested jar. */
+    private static @Nullable Path installedDirectory() {
+        CodeSource source = ApiPorts.class.getProtectionDomain().getCodeSource();
+        URL location = source == null ? null : source.getLocation();
+        if (location == null || !location.getProtocol().equals("file")) {
+            return null;
+        }
+        try {
+            return Path.of(location.toURI()).resolveSibling(DIRECTORY);
+        } catch (URISyntaxException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static Throwable rootCause(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    private static ConfigException unusable(NodeConfig config, String found) {
+        return problem(
+                config,
+                "api",
+                found,
+                "no 'api' section, or a complete installation with lib/api; an embedded node needs the dependency"
+                        + " io.dsfm:dsfm-api-port, in the same version as dsfm-node");
+    }
+
+    private static ConfigException problem(NodeConfig config, String key, String found, String accepted) {
+        return new ConfigException(
+                new Problem("node " + config.node() + " of group " + config.group(), key, found, accepted));
+    }
+}
