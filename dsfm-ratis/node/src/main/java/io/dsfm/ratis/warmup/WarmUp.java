@@ -49,12 +49,15 @@ public final class WarmUp {
     /** The prefix of the log line that reports a failed warm-up. */
     static final String FAILED = "the warm-up failed";
 
-    /** Training is retried because it can fail by chance, for example on a port conflict. */
+    /** Training is retried because it can fail by chance, for example on a timeout. */
     static final int TRAINING_TRIES = 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final String GROUP = "warm-up";
     private static final int NODES = 3;
+    /** Another process may take a port before the node binds it, for example another node that is warming up. */
+    private static final int PORT_TRIES = 3;
+
     /** The number of requests in flight, which are resent after the leader crash. */
     private static final int INPUTS_PER_ROUND = 400;
 
@@ -76,12 +79,25 @@ public final class WarmUp {
     private final Duration load;
     private final NodeConfig.Release release;
     private final @Nullable NodeTls tls;
+    private final MemberSource memberSource;
     private final long startNanos = System.nanoTime();
     private final List<Member> nodes = new ArrayList<>();
 
     private record Member(Surroundings surroundings, DsfmNode node) {}
 
-    private WarmUp(Path directory, Duration limit, Duration load, NodeConfig.Release release, @Nullable NodeTls tls) {
+    /** Chooses the group's addresses. */
+    interface MemberSource {
+        List<NodeConfig.Member> next() throws IOException;
+    }
+
+    WarmUp(
+            Path directory,
+            Duration limit,
+            Duration load,
+            NodeConfig.Release release,
+            @Nullable NodeTls tls,
+            MemberSource memberSource) {
+        this.memberSource = memberSource;
         this.directory = directory;
         this.limit = limit;
         this.load = load;
@@ -99,7 +115,7 @@ public final class WarmUp {
      */
     public static int run(Path directory, Duration limit, @Nullable NodeTls tls) throws InterruptedException {
         LOG.info("warming up the leader's code paths for a few seconds; use --no-warm-up to skip this");
-        return new WarmUp(directory, limit, Duration.ZERO, NodeConfig.Release.COVERED, tls).run();
+        return new WarmUp(directory, limit, Duration.ZERO, NodeConfig.Release.COVERED, tls, WarmUp::members).run();
     }
 
     /**
@@ -125,16 +141,15 @@ public final class WarmUp {
             throws InterruptedException {
         int rounds = 0;
         for (int i = 0; i < TRAINING_TRIES && rounds == 0; i++) {
-            rounds = new WarmUp(directory, limit, load, release, tls).run();
+            rounds = new WarmUp(directory, limit, load, release, tls, WarmUp::members).run();
         }
         return rounds;
     }
 
-    private int run() throws InterruptedException {
+    int run() throws InterruptedException {
         int rounds = 0;
         try {
-            FileTree.delete(directory);
-            Files.createDirectories(directory);
+            start();
             rounds = exercise();
         } catch (IOException
                 | ConfigException
@@ -203,17 +218,38 @@ public final class WarmUp {
         }
     }
 
-    private int exercise()
-            throws IOException, ConfigException, DamagedDataException, NodeStartException, InterruptedException,
-                    ExecutionException, TimeoutException {
-        List<NodeConfig.Member> members = members();
+    private void start()
+            throws IOException, ConfigException, DamagedDataException, NodeStartException, InterruptedException {
+        for (int tries = 1; ; tries++) {
+            try {
+                start(memberSource.next());
+                return;
+            } catch (ConfigException e) { // only the ports vary
+                if (tries == PORT_TRIES) {
+                    throw e;
+                }
+                LOG.debug("restarting the warm-up on other ports: {}", e.toString());
+                cleanUp();
+                nodes.clear();
+            }
+        }
+    }
+
+    private void start(List<NodeConfig.Member> members)
+            throws IOException, ConfigException, DamagedDataException, NodeStartException {
+        FileTree.delete(directory);
+        Files.createDirectories(directory);
         for (NodeConfig.Member member : members) {
             NodeConfig config = config(members, member.node());
             Surroundings surroundings = Surroundings.ofSockets(config, tls);
             nodes.add(new Member(surroundings, DsfmNode.start(config, CATALOG, surroundings)));
         }
-        List<HostPort> addresses =
-                members.stream().map(NodeConfig.Member::clientAddress).toList();
+    }
+
+    private int exercise() throws InterruptedException, ExecutionException, TimeoutException {
+        List<HostPort> addresses = nodes.stream()
+                .map(member -> member.node().config().self().clientAddress())
+                .toList();
         try (GroupClient client =
                 GroupClient.connect(new ClientOptions(addresses, GROUP, 1, INPUTS_PER_ROUND, TIMEOUT).with(client()))) {
             client.ready().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -322,7 +358,7 @@ public final class WarmUp {
                 NodeConfig.SessionLimits.DEFAULT);
     }
 
-    private static List<NodeConfig.Member> members() throws IOException {
+    static List<NodeConfig.Member> members() throws IOException {
         List<ServerSocket> reserved = new ArrayList<>();
         try {
             for (int i = 0; i < 2 * NODES; i++) {

@@ -6,16 +6,22 @@ import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.tls.NodeTls;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("alone") // the warm-up gives up on an overloaded machine
 final class WarmUpTest {
 
     @TempDir
@@ -78,6 +84,28 @@ final class WarmUpTest {
         // The three are nobody else's nodes: a certificate for each of them there is not.
         assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), tls))
                 .isZero();
+    }
+
+    @Test
+    void startsAgainWhenAnotherProcessTakesAPort() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            List<NodeConfig.Member> clashing = new ArrayList<>(WarmUp.members());
+            NodeConfig.Member last = clashing.get(2);
+            clashing.set(
+                    2,
+                    new NodeConfig.Member(
+                            last.node(), last.raftAddress(), new HostPort("127.0.0.1", taken.getLocalPort())));
+            Queue<List<NodeConfig.Member>> first = new ArrayDeque<>(List.of(clashing));
+            WarmUp warmUp = new WarmUp(
+                    directory.resolve("scratch"),
+                    Duration.ofMillis(1),
+                    Duration.ZERO,
+                    NodeConfig.Release.COVERED,
+                    null,
+                    () -> first.isEmpty() ? WarmUp.members() : first.remove());
+
+            assertThat(warmUp.run()).isPositive();
+        }
     }
 
     @Test

@@ -3,9 +3,8 @@ package io.dsfm.ratis.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.archive.Programs.Run;
+import io.dsfm.ratis.cluster.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -177,30 +176,23 @@ final class ClassArchiveIT {
 
     /** That of a group of one node. */
     private static Path config(String name) throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket raft = new ServerSocket(0, 1, loopback);
-                ServerSocket clients = new ServerSocket(0, 1, loopback)) {
-            return Files.writeString(elsewhere.resolve(name + ".yaml"), """
-                    group: sample
-                    node: n1
-                    data-directory: %s-data
-                    application: matching-engine
-                    variants: [tree]
-                    members:
-                      - {node: n1, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}
-                    """.formatted(
-                            name, raft.getLocalPort(), clients.getLocalPort()));
-        }
+        List<Integer> ports = FreePorts.find(2);
+        return Files.writeString(elsewhere.resolve(name + ".yaml"), """
+                group: sample
+                node: n1
+                data-directory: %s-data
+                application: matching-engine
+                variants: [tree]
+                members:
+                  - {node: n1, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}
+                """.formatted(name, ports.get(0), ports.get(1)));
     }
 
     private static Path withAbsentMember(Path config) throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        try (ServerSocket raft = new ServerSocket(0, 1, loopback);
-                ServerSocket clients = new ServerSocket(0, 1, loopback)) {
-            String member = "  - {node: n2, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}\n"
-                    .formatted(raft.getLocalPort(), clients.getLocalPort());
-            return Files.writeString(config, member, StandardOpenOption.APPEND);
-        }
+        List<Integer> ports = FreePorts.find(2);
+        String member = "  - {node: n2, raft-address: '127.0.0.1:%d', client-address: '127.0.0.1:%d'}\n"
+                .formatted(ports.get(0), ports.get(1));
+        return Files.writeString(config, member, StandardOpenOption.APPEND);
     }
 
     private static Run startUntil(Map<String, String> environment, String config, String line) throws Exception {
