@@ -124,6 +124,8 @@
         <spotless-plugin.version>3.11.0</spotless-plugin.version>
         <!-- The JUnit tag of the tests that only -Psystem runs. -->
         <system-tests.tag>slow</system-tests.tag>
+        <!-- A JUnit tag that -Psystem leaves out. -->
+        <skipped.tag>none</skipped.tag>
         <!-- The number of JVMs that run test classes in parallel. Modules raise it where tests mostly wait, or use one thread. -->
         <test.forks>1</test.forks>
         <it.forks>${test.forks}</it.forks>
@@ -657,6 +659,7 @@
                         <includes>
                             <include>**/*IT.java</include>
                         </includes>
+                        <excludedGroups>${skipped.tag}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                     </configuration>
@@ -934,7 +937,7 @@
                                 <configuration>
                                     <groups>slow</groups>
                                     <!-- Parallel tests would starve these, so dsfm-node runs them separately. -->
-                                    <excludedGroups>alone</excludedGroups>
+                                    <excludedGroups>alone,${skipped.tag}</excludedGroups>
                                 </configuration>
                             </execution>
                         </executions>

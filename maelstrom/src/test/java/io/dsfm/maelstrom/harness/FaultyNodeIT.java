@@ -8,6 +8,7 @@ import io.dsfm.maelstrom.harness.fault.FaultKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes that are wrong leave histories that show it. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("extended")
 final class FaultyNodeIT {
 
     @TempDir

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** The checkers refute each wrong node and accept the right one. */
 @Execution(ExecutionMode.CONCURRENT) // each run waits more than it computes
-@Tag("lab")
+@Tag("extended")
 final class InjectedBugsIT {
 
     /** A busy machine does little in a short run: then the wrong node had no occasion, and gets a longer one. */

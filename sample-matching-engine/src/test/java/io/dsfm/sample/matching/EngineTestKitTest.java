@@ -30,6 +30,7 @@ class EngineTestKitTest {
     private static final int REJECT_CODE_OFFSET = 2;
 
     @Test
+    @Tag("extended")
     void variantsKeepTheContractAndAreOne() {
         TestKitReport report = StateMachineTestKit.discover(MatchingApplication.NAME)
                 .inputs(Commands::new)

@@ -18,7 +18,7 @@ import picocli.CommandLine;
 
 /** A tiny run with real processes. How fast anything is, is not its business. */
 @ExtendWith(ColdNodes.class)
-@Tag("lab")
+@Tag("extended")
 final class BenchIT {
 
     @TempDir
