@@ -224,7 +224,7 @@ public final class WarmUp {
             try {
                 start(memberSource.next());
                 return;
-            } catch (ConfigException e) { // only the ports vary
+            } catch (ConfigException | NodeStartException e) { // only the ports vary
                 if (tries == PORT_TRIES) {
                     throw e;
                 }
