@@ -97,5 +97,7 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         RATIS.forEach((name, level) -> context.getLogger(name).setLevel(Level.toLevel(ratis, level)));
         // In-process channels log a stack trace if the peer's event loop has already stopped.
         context.getLogger("io.netty.channel.local.LocalChannel").setLevel(Level.ERROR);
+        // Kafka's clients log their configuration and every connection attempt. The exporter reports failures itself.
+        context.getLogger("org.apache.kafka").setLevel(root.isDebugEnabled() ? Level.WARN : Level.OFF);
     }
 }

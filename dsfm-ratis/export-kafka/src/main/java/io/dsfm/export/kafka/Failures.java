@@ -1,0 +1,113 @@
+package io.dsfm.export.kafka;
+
+import io.dsfm.export.SinkException;
+import io.dsfm.export.SinkException.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.security.auth.login.LoginException;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.InvalidTxnTimeoutException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.ProducerFencedException;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/** Decides whether an exception of a Kafka client is an outage, a fencing or a reason to stop. */
+final class Failures {
+
+    private static final int CAUSES_MAX = 8;
+
+    private Failures() {}
+
+    /** Classifies the failure of a client's constructor. Only an unknown host name can heal without a restart. */
+    static SinkException ofCreation(Exception failure, boolean hasLogin) {
+        if (describe(failure).contains("No resolvable bootstrap urls")) {
+            return new SinkException(Kind.TRANSIENT, "cannot resolve the host name of any Kafka broker", failure);
+        }
+        if (hasLogin && has(failure, IllegalArgumentException.class, LoginException.class, SecurityException.class)) {
+            // Kafka's message quotes the token that it could not parse, which may be the password.
+            return new SinkException(
+                    Kind.PERMANENT,
+                    "cannot log in with the Kafka setting sasl.jaas.config; accepted: LOGIN_MODULE required"
+                            + " username=\"...\" password=\"...\"; (with the final semicolon, and a module that fits"
+                            + " sasl.mechanism)");
+        }
+        return new SinkException(Kind.PERMANENT, "invalid Kafka settings: " + describe(failure), failure);
+    }
+
+    /**
+     * Classifies the failure of a transaction. The broker reports a transaction that it aborted on timeout like one that
+     * was fenced, so only the transaction's age tells them apart.
+     */
+    static SinkException ofTransaction(Exception failure, Duration age, Duration timeout) {
+        if (!has(failure, ProducerFencedException.class, InvalidProducerEpochException.class)) {
+            return of(failure);
+        }
+        return age.compareTo(timeout) < 0
+                ? new SinkException(Kind.FENCED, "another exporter has taken over the transactional id", failure)
+                : new SinkException(
+                        Kind.TRANSIENT, "the Kafka transaction timed out after " + age.toMillis() + " ms", failure);
+    }
+
+    /** Classifies the failure of any other call. */
+    static SinkException of(Exception failure) {
+        String text = describe(failure);
+        if (has(failure, AuthenticationException.class)) {
+            return new SinkException(
+                    Kind.PERMANENT,
+                    "Kafka authentication failed: " + text + "; check the user, the password and the security settings",
+                    failure);
+        }
+        if (has(failure, AuthorizationException.class)) {
+            return new SinkException(
+                    Kind.PERMANENT,
+                    "Kafka denied access: " + text + "; allow Read, Write and DescribeConfigs on the topic and its"
+                            + " position topic, Create if they are missing, and Write on the transactional id",
+                    failure);
+        }
+        // Too few brokers for a new topic may just be an outage.
+        if (has(
+                        failure,
+                        InvalidConfigurationException.class,
+                        InvalidTxnTimeoutException.class,
+                        PolicyViolationException.class)
+                && !has(failure, InvalidReplicationFactorException.class)) {
+            return new SinkException(Kind.PERMANENT, "Kafka rejected a request: " + text, failure);
+        }
+        if (has(failure, TimeoutException.class)) {
+            return new SinkException(
+                    Kind.TRANSIENT,
+                    "Kafka does not answer: " + text + "; if the brokers are up, check their advertised listeners,"
+                            + " security.protocol, and that they have enough replicas for transactions",
+                    failure);
+        }
+        return new SinkException(Kind.TRANSIENT, "a Kafka request failed: " + text, failure);
+    }
+
+    /** Whether the failure or one of its causes has one of the types. */
+    static boolean has(Exception failure, Class<?>... types) {
+        return causes(failure).stream().anyMatch(cause -> Stream.of(types).anyMatch(type -> type.isInstance(cause)));
+    }
+
+    private static String describe(Exception failure) {
+        return causes(failure).stream()
+                .filter(cause -> !(cause instanceof ExecutionException))
+                .map(cause -> Objects.requireNonNullElse(cause.getMessage(), cause.toString()))
+                .map(message -> message.replaceFirst("[.\\s]+$", ""))
+                .distinct()
+                .collect(Collectors.joining(": "));
+    }
+
+    private static List<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .toList();
+    }
+}

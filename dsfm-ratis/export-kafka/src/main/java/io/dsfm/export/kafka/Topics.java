@@ -1,0 +1,155 @@
+package io.dsfm.export.kafka;
+
+import io.dsfm.export.SinkException;
+import io.dsfm.export.SinkException.Kind;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/**
+ * The events topic and the position topic, as they were when the sink connected.
+ *
+ * @param maxMessageBytes the largest batch that the events topic accepts
+ */
+record Topics(Topic events, Topic positions, int maxMessageBytes) {
+
+    static final String POSITION_SUFFIX = ".dsfm-position";
+
+    /** Every start reads the whole position topic. These settings let compaction keep it at a few megabytes. */
+    private static final Map<String, String> POSITION_CONFIG = Map.of(
+            "cleanup.policy", "compact",
+            "segment.bytes", "1048576",
+            "delete.retention.ms", "60000");
+
+    private static final int DEFAULT_MESSAGE_BYTES = 1024 * 1024;
+    private static final long POLL_MILLIS = 50;
+
+    /** The partition that the sink uses, and the id of its topic. */
+    record Topic(TopicPartition partition, String id) {
+
+        String name() {
+            return partition.topic();
+        }
+
+        /** Returns the high watermark, which is beyond the last stable offset while a transaction is open. */
+        long offsetEnd(Admin admin) throws ExecutionException, InterruptedException {
+            return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                    .partitionResult(partition)
+                    .get()
+                    .offset();
+        }
+    }
+
+    private record Described(Topic topic, Config config) {
+
+        String setting(String key, String otherwise) {
+            ConfigEntry entry = config.get(key);
+            return entry == null || entry.value() == null ? otherwise : entry.value();
+        }
+    }
+
+    /** Creates the topics that are missing, and checks that both are suitable. */
+    static Topics prepare(Admin admin, String name, Duration timeout)
+            throws SinkException, ExecutionException, InterruptedException {
+        Described positions = describeOrCreate(admin, name + POSITION_SUFFIX, POSITION_CONFIG, timeout);
+        String policy = positions.setting("cleanup.policy", "delete");
+        if (!policy.equals("compact")) {
+            throw new SinkException(
+                    Kind.PERMANENT,
+                    "retention could delete the export position: topic=" + name + POSITION_SUFFIX + ", cleanup.policy="
+                            + policy + "; set the topic's cleanup.policy to compact");
+        }
+        Described events = describeOrCreate(admin, name, Map.of("cleanup.policy", "delete"), timeout);
+        policy = events.setting("cleanup.policy", "delete");
+        if (policy.contains("compact")) {
+            throw new SinkException(
+                    Kind.PERMANENT,
+                    "a compacted topic does not accept events, which have no key: topic=" + name + ", cleanup.policy="
+                            + policy + "; set the topic's cleanup.policy to delete");
+        }
+        int maxMessageBytes = Integer.parseInt(events.setting("max.message.bytes", "" + DEFAULT_MESSAGE_BYTES));
+        return new Topics(events.topic(), positions.topic(), maxMessageBytes);
+    }
+
+    private static Described describeOrCreate(Admin admin, String name, Map<String, String> config, Duration timeout)
+            throws ExecutionException, InterruptedException {
+        long startNanos = System.nanoTime();
+        for (boolean isCreated = false; ; isCreated = true) {
+            try {
+                Topic topic = describe(admin, name);
+                ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+                return new Described(
+                        topic,
+                        admin.describeConfigs(List.of(resource)).all().get().get(resource));
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof UnknownTopicOrPartitionException)
+                        || System.nanoTime() - startNanos > timeout.toNanos()) {
+                    throw e;
+                }
+            }
+            if (!isCreated) {
+                create(admin, new NewTopic(name, Optional.of(1), Optional.empty()).configs(config));
+            }
+            Thread.sleep(POLL_MILLIS); // brokers learn of a new topic asynchronously
+        }
+    }
+
+    private static void create(Admin admin, NewTopic topic) throws ExecutionException, InterruptedException {
+        try {
+            admin.createTopics(List.of(topic)).all().get();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof TopicExistsException)) {
+                throw e;
+            }
+        }
+    }
+
+    private static Topic describe(Admin admin, String name) throws ExecutionException, InterruptedException {
+        String id = admin.describeTopics(List.of(name))
+                .allTopicNames()
+                .get()
+                .get(name)
+                .topicId()
+                .toString();
+        return new Topic(new TopicPartition(name, 0), id);
+    }
+
+    /** Fails if a topic was deleted since {@link #prepare}. The next connection decides what that means. */
+    void requireUnchanged(Admin admin) throws SinkException, ExecutionException, InterruptedException {
+        for (Topic topic : List.of(events, positions)) {
+            if (!describe(admin, topic.name()).equals(topic)) {
+                throw new SinkException(Kind.TRANSIENT, "a topic was deleted and created again: topic=" + topic.name());
+            }
+        }
+    }
+
+    /** Fails unless the events topic still has everything up to the checkpoint, apart from what retention deleted. */
+    void requireContinues(StoredCheckpoint stored, long eventsOffsetEnd) throws SinkException {
+        String problem;
+        if (stored.offsetEnd() > 0 && !stored.topicId().equals(events.id())) {
+            problem = "the topic was deleted after events were exported to it: topic=" + events.name();
+        } else if (eventsOffsetEnd < stored.offsetEnd()) {
+            problem = "the brokers have lost exported events: topic=" + events.name() + ", endOffset=" + eventsOffsetEnd
+                    + ", expected=" + stored.offsetEnd();
+        } else {
+            return;
+        }
+        throw new SinkException(Kind.PERMANENT, problem + "; " + howToStartOver());
+    }
+
+    String howToStartOver() {
+        return "to export all events again, use a new topic, or delete both " + events.name() + " and "
+                + positions.name();
+    }
+}
