@@ -14,7 +14,7 @@ join: []
 bootstrap: true
 
 # Keys of the node configuration (docs/reference/configuration.md). The chart sets node, data-directory, bootstrap,
-# listen, members and tls.
+# listen, members, tls and api.address.
 config:
   group: sample
   application: matching-engine
@@ -24,6 +24,12 @@ config:
 hostSuffix: ''
 # For clients outside the cluster: the host:port at which you expose each node's client port, in the order of the pods.
 externalAddresses: []
+
+api:
+  # Serves gRPC and JSON at port 6100, behind the load-balanced Service NAME-api. Its limits go under config.api.
+  enabled: false
+  # ClusterIP, NodePort or LoadBalancer
+  serviceType: ClusterIP
 
 tls:
   # Enables TLS. The name of a Secret with the keys ca.pem, and POD.pem and POD.key for each pod.

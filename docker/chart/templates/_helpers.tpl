@@ -8,6 +8,12 @@
 {{- fail (printf "config.%s is set by the chart; remove it, and see values.yaml for the values that control it" .) }}
 {{- end }}
 {{- end }}
+{{- if (.Values.config.api).address }}
+{{- fail "config.api.address is set by the chart; remove it, and set api.enabled" }}
+{{- end }}
+{{- if and .Values.config.api (not (.Values.api).enabled) }}
+{{- fail "config.api is set, but the API port is off; set api.enabled" }}
+{{- end }}
 {{- $pods := include "dsfm.pods" . | splitList " " }}
 {{- range .Values.join }}
 {{- if not (has . (rest $pods)) }}
@@ -32,10 +38,13 @@
 {{- $root := index . 0 }}
 {{- $without := index . 1 }}
 {{- include "dsfm.check" $root }}
-{{- toYaml $root.Values.config }}
+{{- toYaml (omit $root.Values.config "api") }}
 data-directory: /var/lib/dsfm/data
 bootstrap: never
 listen: 0.0.0.0
+{{- if ($root.Values.api).enabled }}
+api: {{- toYaml (merge (dict "address" "0.0.0.0:6100") (default dict $root.Values.config.api)) | nindent 2 }}
+{{- end }}
 {{- if $root.Values.tls.secret }}
 tls:
   certificate: /etc/dsfm-tls/${node}.pem

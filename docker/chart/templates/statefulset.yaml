@@ -76,6 +76,9 @@ spec:
             - {name: nodes, containerPort: 7000}
             - {name: clients, containerPort: 8000}
             - {name: http, containerPort: 9000}
+            {{- if (.Values.api).enabled }}
+            - {name: api, containerPort: 6100}
+            {{- end }}
           startupProbe:
             {{ $alive }}
             periodSeconds: 2

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
+import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import java.nio.file.Files;
@@ -90,6 +91,22 @@ final class ChartTest {
     }
 
     @Test
+    void theApiPortHasAServiceThatBalancesOverTheReadyPods() throws Exception {
+        List<JsonObject> manifests = render("--is-upgrade", "api.enabled=true,config.api.max-calls=100");
+
+        assertThat(config(manifests, "node.yaml", "orders-0").api())
+                .extracting(api -> api.address().toString(), Api::maxCalls)
+                .containsExactly("0.0.0.0:6100", 100);
+        assertThat(ofKind("StatefulSet", manifests).get(0).toString()).contains("\"containerPort\":6100");
+        assertThat(ofKind("Service", manifests).stream().map(JsonObject::toString))
+                .filteredOn(service -> service.contains("orders-api"))
+                .singleElement()
+                .asString()
+                .contains("\"port\":6100")
+                .doesNotContain("clusterIP", "publishNotReadyAddresses");
+    }
+
+    @Test
     void anUpgradeFoundsNoGroupAndOnlyAJoiningPodListsItself() throws Exception {
         List<JsonObject> manifests = render("--is-upgrade", "replicas=5,join={orders-3,orders-4}");
 
@@ -107,6 +124,8 @@ final class ChartTest {
                 "replicas=10 | replicas",
                 "replica=3 | replica",
                 "config.members={a} | config.members is set by the chart",
+                "config.api.address=a:1 | config.api.address is set by the chart",
+                "config.api.max-calls=1 | set api.enabled",
                 "join={dsfm-3} | raise replicas",
                 "externalAddresses={a:1} | one for each of the 3 replicas",
                 "tls.clientCertificates=required | tls.secret is empty"
