@@ -109,7 +109,8 @@ final class ConfigurationPageTest {
 
     /** What a node has that is told nothing but what it must be, by key. */
     private static Map<String, String> defaults() throws IOException, ConfigException {
-        NodeConfig config = NodeConfigReader.parse(example() + "tls: {certificate: a, key: b, trust: c}\n", FILE);
+        NodeConfig config =
+                NodeConfigReader.parse(example() + "tls: {certificate: a, key: b, trust: c}\napi: 'a:1'\n", FILE);
         Map<String, String> defaults = new LinkedHashMap<>();
         defaults.put("members.role", NodeConfigWriter.name(config.self().role())); // written only for observers
         defaults.put(

@@ -86,6 +86,10 @@ final class NodePorts {
         }
     }
 
+    boolean isApiOpen() {
+        return api != null;
+    }
+
     /** Closes the API port, after waiting at most {@code timeout} for its calls. A failure does not stop the shutdown. */
     void closeApi(Duration timeout) {
         ApiPort open = api;

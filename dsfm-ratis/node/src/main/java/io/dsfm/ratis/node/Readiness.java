@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.node.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>counts for the quorum, or is an observer: it has its data, a healthy instance and disk space;
  *   <li>has caught up, and has heard from a leader recently or leads a quorum ({@link CatchUpProtocol});
- *   <li>can accept connections.
+ *   <li>can accept connections, also at its API port if it has one.
  * </ul>
  *
  * <p>The second condition tolerates elections, short delays and a follower's snapshot. The others fail readiness immediately.
@@ -50,6 +51,8 @@ final class Readiness implements Runnable {
     private final RecoveryState recovery;
     private final CatchUpProtocol catchUp;
     private final @Nullable NodeTls tls;
+    private final @Nullable Api api;
+    private final NodePorts ports;
     private final File directory;
 
     private long releasedBefore = -1;
@@ -86,6 +89,8 @@ final class Readiness implements Runnable {
         this.recovery = parts.recovery;
         this.catchUp = parts.peers.catchUp();
         this.tls = parts.surroundings.tls();
+        this.api = parts.config.api();
+        this.ports = parts.ports;
         this.directory = directory.toFile(); // File reports 0 instead of throwing
     }
 
@@ -155,6 +160,7 @@ final class Readiness implements Runnable {
             return new Verdict(false, "inputs are pending but no results are released: quorum may be lost");
         }
         String role = log.isLeader() ? "leader" : leader == null ? "follower" : "follower of " + leader;
+        role += api == null ? "" : "; API port at " + api.address();
         boolean isLagging = leader == null || catchUp.lagNanos() > PROBE_NANOS;
         return new Verdict(true, isLagging ? role + "; transient: " + lag(leader) : role);
     }
@@ -183,6 +189,9 @@ final class Readiness implements Runnable {
         }
         if (isDiskFull) {
             return "the disk is full: directory=" + directory;
+        }
+        if (api != null && !ports.isApiOpen()) {
+            return "the API port is starting: address=" + api.address();
         }
         return tls == null ? null : tls.connectionProblem();
     }

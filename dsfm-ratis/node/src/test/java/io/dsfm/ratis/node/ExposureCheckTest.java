@@ -52,6 +52,18 @@ final class ExposureCheckTest {
                 .isEmpty();
     }
 
+    @Test
+    void judgesTheApiPortLikeTheClientPort() throws ConfigException {
+        String tls = "\ntls: {certificate: a, key: b, trust: c}";
+
+        assertThat(ExposureCheck.describe(config("127.0.0.1", "127.0.0.1", "api: 127.0.0.1:6101")))
+                .isEmpty();
+        assertThat(ExposureCheck.describe(config("127.0.0.1", "127.0.0.1", "api: 0.0.0.0:6101")))
+                .endsWith("'tls' is not configured: listens at [0.0.0.0:6101]");
+        assertThat(ExposureCheck.describe(config("127.0.0.1", "127.0.0.1", "api: 0.0.0.0:6101" + tls)))
+                .endsWith("'client-certificates' is none: listens at 0.0.0.0:6101");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         debian    | 192.0.2.8 | ''                | true

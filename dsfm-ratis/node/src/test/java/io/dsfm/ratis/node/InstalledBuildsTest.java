@@ -64,6 +64,7 @@ final class InstalledBuildsTest {
                         public String application() { return "ledger"; }
                         public String variant() { return "heap"; }
                         public int specificationVersion() { return %d; }
+                        public byte[] schema() { return new byte[] {(byte) specificationVersion()}; }
                         public StateMachine create() { throw new UnsupportedOperationException(); }
                     }
                     public static class Disk extends Heap {
@@ -111,6 +112,21 @@ final class InstalledBuildsTest {
         assertThat(successors(first, disk)).containsExactly("heap{}", "disk{cache=2g}");
         assertThat(successors(first, disk, heap)).containsExactly("heap{}", "disk{cache=2g}");
         assertThat(successors(first, heap.from(twoVariants(2, false)))).containsExactly("heap{}", "heap{}");
+    }
+
+    @Test
+    void theSchemaIsThatOfTheBuildForTheVersion() throws Exception {
+        List<InstanceProfile> instances = List.of(
+                InstanceProfile.of("heap").from(twoVariants(3, true)).in(NEXT),
+                InstanceProfile.of("heap").from(twoVariants(4, true)).asShadow());
+        NodeConfig config = new TestGroup(directory, "heap")
+                .configure(each -> each.withInstances(instances))
+                .config("n1");
+        InstalledBuilds builds = new InstalledBuilds(config, VariantCheck.choose(config, "test", List.of()), 3);
+
+        assertThat(builds.schema(3)).containsExactly(3);
+        assertThat(builds.schema(4)).containsExactly(4);
+        assertThat(builds.schema(0)).as("while the node restores its state").containsExactly(3);
     }
 
     @Test
