@@ -27,8 +27,8 @@ USER 10001:10001
 ENV HOME=/home/dsfm
 WORKDIR /home/dsfm
 VOLUME /var/lib/dsfm
-# Raft, clients, HTTP (live page, health checks and metrics)
-EXPOSE 7000 8000 9000
+# Raft, clients, HTTP (live page, health checks and metrics), and the API port if it is configured
+EXPOSE 7000 8000 9000 6100
 # The launcher execs the JVM, so the JVM receives signals directly.
 ENTRYPOINT ["dsfm"]
 CMD ["node", "--config", "/etc/dsfm/node.yaml"]

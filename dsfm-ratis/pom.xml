@@ -39,6 +39,16 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-api-port-unshaded</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-export-command</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit-junit5</artifactId>
             <scope>test</scope>

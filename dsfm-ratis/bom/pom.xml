@@ -65,6 +65,21 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-api-port</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-export</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-export-kafka</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-client-unshaded</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -76,6 +91,11 @@
             <dependency>
                 <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-cli-unshaded</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-api-port-unshaded</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -82,6 +82,12 @@
                 </exclusion>
             </exclusions>
         </dependency>
+        <!-- The tutorial calls the API port. -->
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-api-port-unshaded</artifactId>
+            <scope>test</scope>
+        </dependency>
         <dependency>
             <groupId>io.kubernetes</groupId>
             <artifactId>client-java-api</artifactId>

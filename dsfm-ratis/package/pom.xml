@@ -23,6 +23,13 @@
         <lib.directory>${project.build.directory}/lib</lib.directory>
         <!-- Only `dsfm demo` and `dsfm bench` load these. -->
         <lab.artifacts>dsfm-bench,dsfm-demo,ratis-grpc,ratis-netty</lab.artifacts>
+        <!-- Only a node with an API port loads these. -->
+        <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
+        <!-- Only `dsfm export` loads these. -->
+        <export.artifacts>dsfm-export,dsfm-export-command,dsfm-export-kafka,kafka-clients,lz4-java,postgresql,snappy-java,zstd-jni</export.artifacts>
+        <!-- Empty, or annotations that nothing reads at run time. -->
+        <unused.artifacts>animal-sniffer-annotations,annotations,checker-qual,error_prone_annotations,j2objc-annotations,jsr305,listenablefuture</unused.artifacts>
+        <optional.artifacts>${api.artifacts},${export.artifacts},${unused.artifacts}</optional.artifacts>
     </properties>
 
     <dependencies>
@@ -37,6 +44,14 @@
         <dependency>
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-demo</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-api-port-unshaded</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-export-command</artifactId>
         </dependency>
         <dependency>
             <groupId>org.assertj</groupId>
@@ -92,11 +107,11 @@
                             <goal>copy-dependencies</goal>
                         </goals>
                         <configuration>
-                            <excludeArtifactIds>${lab.artifacts}</excludeArtifactIds>
+                            <excludeArtifactIds>${lab.artifacts},${optional.artifacts}</excludeArtifactIds>
                             <outputDirectory>${lib.directory}</outputDirectory>
                         </configuration>
                     </execution>
-                    <!-- The whole program's class path, where earlier versions wrote it. Users' scripts read it; the launcher does not. -->
+                    <!-- The class path of lib and lib/lab, where earlier versions wrote it. Users' scripts read it; the launcher does not. -->
                     <execution>
                         <id>write-class-path</id>
                         <phase>prepare-package</phase>
@@ -104,6 +119,7 @@
                             <goal>build-classpath</goal>
                         </goals>
                         <configuration>
+                            <excludeArtifactIds>${optional.artifacts}</excludeArtifactIds>
                             <outputFile>${project.basedir}/../../sample-matching-engine/target/class-path</outputFile>
                         </configuration>
                     </execution>
@@ -116,6 +132,28 @@
                         <configuration>
                             <includeArtifactIds>${lab.artifacts}</includeArtifactIds>
                             <outputDirectory>${lib.directory}/lab</outputDirectory>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>copy-api-jars</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <includeArtifactIds>${api.artifacts}</includeArtifactIds>
+                            <outputDirectory>${lib.directory}/api</outputDirectory>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>copy-export-jars</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <includeArtifactIds>${export.artifacts}</includeArtifactIds>
+                            <outputDirectory>${lib.directory}/export</outputDirectory>
                         </configuration>
                     </execution>
                     <!-- Written last: the launcher takes this file as proof of a complete build, and compares its age with the sources. -->

@@ -35,6 +35,7 @@
                 <include>dsfm-ratis/demo/README.md</include>
                 <include>dsfm-ratis/demo/docs/**</include>
                 <include>dsfm-ratis/client/src/main/proto/**</include>
+                <include>dsfm-ratis/api-port/src/main/proto/**</include>
                 <include>docker/monitoring/**</include>
                 <include>docker/dsfm@.service</include>
                 <include>docker/kubernetes.yaml</include>

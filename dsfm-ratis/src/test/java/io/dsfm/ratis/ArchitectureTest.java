@@ -1,5 +1,6 @@
 package io.dsfm.ratis;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -32,11 +33,12 @@ import org.junit.jupiter.api.Test;
 
 /** Which package may know which: what the packages' descriptions promise. */
 @AnalyzeClasses(
-        packages = {"io.dsfm.ratis", "io.dsfm.statemachine"},
+        packages = {"io.dsfm.ratis", "io.dsfm.statemachine", "io.dsfm.export"},
         importOptions = ImportOption.DoNotIncludeTests.class)
 final class ArchitectureTest {
 
     private static final String RATIS = "io.dsfm.ratis.";
+    private static final String EXPORT = "io.dsfm.export";
 
     @ArchTest
     static final ArchRule apiDependsOnNothing = classes()
@@ -258,8 +260,64 @@ final class ArchitectureTest {
             "cluster..");
 
     @ArchTest
-    static final ArchRule nodeKnowsNoClient =
-            knowsNothingOf("node", "client..", "cli..", "bench..", "cluster..", "replay");
+    static final ArchRule nodeKnowsNoCommand = knowsNothingOf("node", "cli..", "bench..", "cluster..", "replay");
+
+    /** The exception is the API port's host, which builds the options of the port's client. */
+    @ArchTest
+    static final ArchRule nodeKnowsNoClient = noClasses()
+            .that()
+            .resideInAPackage(RATIS + "node..")
+            .and()
+            .haveSimpleNameNotEndingWith("ApiHost")
+            .should()
+            .dependOnClassesThat(resideInAPackage(RATIS + "client.."));
+
+    @ArchTest
+    static final ArchRule onlyTheApiPortKnowsGrpcAndServices = noClasses()
+            .that()
+            .resideOutsideOfPackage(RATIS + "api..")
+            .should()
+            .dependOnClassesThat(resideInAnyPackage(
+                    RATIS + "api..", "io.grpc..", "com.google.common..", "com.google.gson..", "io.dsfm.service.."));
+
+    /** It reaches the group as a client does, and its node only through {@code node.api}. */
+    @ArchTest
+    static final ArchRule apiPortKnowsNoInternalsOfTheNode = noClasses()
+            .that()
+            .resideInAPackage(RATIS + "api..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage(RATIS + "node..", RATIS + "core", RATIS + "gateway", RATIS + "peer..")
+                            .and(not(resideInAPackage(RATIS + "node.api"))));
+
+    @ArchTest
+    static final ArchRule nobodyKnowsTheExporter = noClasses()
+            .that()
+            .resideOutsideOfPackage(EXPORT + "..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage(EXPORT + "..", "org.apache.kafka..", "java.sql..", "org.postgresql.."));
+
+    /** So the libraries work with the shaded client, whose own libraries have other names. */
+    @ArchTest
+    static final ArchRule exportLibrariesKnowOnlyTheClientsApi = classes()
+            .that()
+            .resideInAnyPackage(EXPORT, EXPORT + ".jdbc", EXPORT + ".kafka")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(
+                    "java..",
+                    "javax..",
+                    EXPORT,
+                    EXPORT + ".jdbc",
+                    EXPORT + ".kafka",
+                    RATIS + "client",
+                    RATIS + "config",
+                    RATIS + "stream",
+                    RATIS + "tls",
+                    "org.apache.kafka..",
+                    "org.jspecify..",
+                    "org.slf4j..");
 
     /** From what faces clients and other nodes down to what faces the disk and the processor. */
     @ArchTest
@@ -347,6 +405,7 @@ final class ArchitectureTest {
                     RATIS + "wire..",
                     RATIS + "gateway..",
                     RATIS + "http..",
+                    RATIS + "api..",
                     RATIS + "client..",
                     RATIS + "node..",
                     RATIS + "bench..",

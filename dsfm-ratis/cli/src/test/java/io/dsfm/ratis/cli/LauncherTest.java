@@ -34,7 +34,11 @@ final class LauncherTest {
             "dsfm-ratis/service",
             "dsfm-ratis/service-disk",
             "dsfm-ratis/node",
+            "dsfm-ratis/api-port",
             "dsfm-ratis/cli",
+            "dsfm-ratis/export",
+            "dsfm-ratis/export-kafka",
+            "dsfm-ratis/export-command",
             "dsfm-ratis/bench",
             "dsfm-ratis/demo",
             "dsfm-ratis/package",
@@ -115,6 +119,20 @@ final class LauncherTest {
                     .as(command)
                     .contains("<-cp><" + lib + "/*:" + lib + "/lab/*>");
         }
+    }
+
+    @Test
+    void onlyTheExporterAndTheHelpLoadTheExporter() throws Exception {
+        String lib = home.resolve(LIB).toString();
+        assertThat(dsfm(Map.of(), "export").err).contains("'export' needs '" + lib + "/export'");
+        Files.createDirectories(home.resolve(LIB).resolve("export"));
+
+        assertThat(dsfm(Map.of(), "export").out)
+                .contains("<-cp><" + lib + "/*:" + lib + "/export/*>", "<-Xmx512m>")
+                .doesNotContain("TieredStopAtLevel");
+        assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Xms1g"), "export").out).doesNotContain("-Xmx");
+        assertThat(dsfm(Map.of(), "--help").out).contains(lib + "/lab/*:" + lib + "/export/*>");
+        assertThat(dsfm(Map.of(), "node").out).contains("<-cp><" + lib + "/*>");
     }
 
     @Test

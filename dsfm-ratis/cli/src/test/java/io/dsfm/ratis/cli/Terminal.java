@@ -4,17 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.ratis.cli.Tutorial.Command;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.host.JvmFlags;
-import io.dsfm.ratis.template.Sample;
-import io.dsfm.ratis.template.SampleFolder;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +37,13 @@ final class Terminal implements AutoCloseable {
 
     private static final Path LAUNCHER = Path.of("../../dsfm");
     private static final Path BASH = Path.of("/bin/bash");
-    private static final Pattern FIXED_PORT = Pattern.compile("127\\.0\\.0\\.1:([7-9]10[1-3])");
+    /** The API, Raft, client and HTTP ports of the samples' three nodes. */
+    private static final List<String> FIXED_PORTS = Stream.of("610", "710", "810", "910")
+            .flatMap(prefix -> Stream.of(prefix + 1, prefix + 2, prefix + 3))
+            .toList();
+
+    private static final Pattern PORT =
+            Pattern.compile("(?<=127\\.0\\.0\\.1:)(" + String.join("|", FIXED_PORTS) + ")\\b");
 
     private final Path directory;
     private final boolean hasMaven;
@@ -180,48 +184,28 @@ final class Terminal implements AutoCloseable {
         script.append("export DSFM_JAVA_OPTS='")
                 .append(hasMaven ? CHEAP : CHEAP + " " + String.join(" ", DsfmProcesses.archiveFlags()))
                 .append("'\n");
-        String ports = changePorts();
+        Map<String, Integer> ports = choosePorts();
         for (int i = 0; i < commands.size(); i++) {
-            String line = commands.get(i).line();
+            String line = PORT.matcher(commands.get(i).line()).replaceAll(port -> "" + ports.get(port.group()));
             script.append("echo '<<<").append(i).append("'\n");
             script.append(line.replace("./dsfm node ", "./dsfm node --no-warm-up "));
-            if (line.startsWith("export DSFM_NODES=")) {
-                script.append("; DSFM_NODES=$(tr , '\\n' <<<$DSFM_NODES | sed " + ports + "| paste -sd, -)");
-            }
             script.append("\nexit_code=$?; echo \">>>").append(i).append(":$exit_code\"\n");
             // Later commands would only wait for their deadlines.
             script.append("((exit_code == " + commands.get(i).exitCode() + ")) || { kill -9 $(jobs -p); exit; }\n");
             Matcher made = Pattern.compile("\\./dsfm new (\\S+).*").matcher(line);
             if (made.matches()) {
-                script.append("sed -i ").append(ports).append(made.group(1)).append("/n?.yaml\n");
+                script.append("sed -i ");
+                ports.forEach((fixed, free) -> script.append("-e \"s/:" + fixed + "'/:" + free + "'/\" "));
+                script.append(made.group(1)).append("/n?.yaml\n");
             }
         }
         return script.toString();
     }
 
-    private static Map<String, String> sample() throws IOException {
-        return new SampleFolder(Sample.COUNTER, Sample.COUNTER.folder(), SampleFolder.packageNameOf(Sample.COUNTER), "")
-                .files();
-    }
-
-    private static String changePorts() throws IOException {
-        Matcher fixed = FIXED_PORT.matcher(sample().get("n1.yaml"));
-        StringBuilder options = new StringBuilder();
-        List<ServerSocket> reserved = new ArrayList<>();
-        while (fixed.find()) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            reserved.add(socket);
-            options.append("-e s/")
-                    .append(fixed.group(1))
-                    .append('/')
-                    .append(socket.getLocalPort())
-                    .append("/ ");
-        }
-        for (ServerSocket socket : reserved) {
-            socket.close();
-        }
-        assertThat(reserved).hasSize(9);
-        return options.toString();
+    /** Returns a free port for each of the samples' fixed ports. */
+    private static Map<String, Integer> choosePorts() throws IOException {
+        Iterator<Integer> free = FreePorts.find(FIXED_PORTS.size()).iterator();
+        return FIXED_PORTS.stream().collect(Collectors.toMap(port -> port, port -> free.next()));
     }
 
     private static String classPath() {
