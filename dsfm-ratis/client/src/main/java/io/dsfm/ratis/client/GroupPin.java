@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupPin implements NodeLink.Listener {
 
     private final NodeLink.Listener client;
-    private String id;
+    private volatile String id;
     /** While there is no id: the link that has served the client. Its node sends a new welcome once it has an id. */
     private @Nullable NodeLink serving;
     /** The last welcome that was accepted with the id known, so that most frames need no further check. */
@@ -26,6 +26,11 @@ final class GroupPin implements NodeLink.Listener {
     GroupPin(String id, NodeLink.Listener client) {
         this.id = id;
         this.client = client;
+    }
+
+    /** Returns the group id, or an empty string while it is not known. Any thread. */
+    String id() {
+        return id;
     }
 
     /** Validates a group id from the options, and returns it in lower case. */

@@ -9,7 +9,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,17 +38,21 @@ public final class ResultStream implements AutoCloseable {
 
     private static final long CLOSE_MILLIS = 1_000;
 
+    private final Transport transport;
     private final EventLoopGroup eventLoops;
     private final EventLoop eventLoop;
     private final StreamBuffer buffer;
     private final StreamSubscriber subscriber;
 
-    private ResultStream(StreamOptions options, Transport transport) {
+    private ResultStream(
+            StreamOptions options, Transport transport, @Nullable Long previousChainDigest, Runnable onAvailable) {
+        this.transport = transport;
         eventLoops = transport.eventLoops(1, "dsfm-stream");
         eventLoop = eventLoops.next();
         buffer = new StreamBuffer(options.from(), options.windowBytes());
         long seed = new SecureRandom().nextLong();
-        subscriber = new StreamSubscriber(transport, eventLoop, options, buffer, new Random(seed));
+        subscriber = new StreamSubscriber(
+                transport, eventLoop, options, buffer, new Random(seed), previousChainDigest, onAvailable);
     }
 
     /** Opens a stream. It connects in the background and reconnects as needed. */
@@ -59,7 +62,24 @@ public final class ResultStream implements AutoCloseable {
 
     /** Like {@link #open(StreamOptions)}, with a custom transport. */
     public static ResultStream open(StreamOptions options, Transport transport) {
-        ResultStream stream = new ResultStream(options, transport);
+        return open(options, transport, null, () -> {});
+    }
+
+    /**
+     * Like {@link #open(StreamOptions, Transport)}, for a consumer that resumes an earlier stream or must not block.
+     *
+     * @param previousChainDigest the chain digest at the sequence before the first, or null. If the group's differs,
+     *     the stream ends as {@link StreamEndedException.Reason#CONTRADICTED}
+     * @param onAvailable runs on the stream's I/O thread whenever {@code take(Duration.ZERO)} may have something new to
+     *     report; it must not block
+     */
+    public static ResultStream open(
+            StreamOptions options, Transport transport, @Nullable Long previousChainDigest, Runnable onAvailable) {
+        if (previousChainDigest != null && options.from() < 1) {
+            throw new IllegalArgumentException(
+                    "a chain digest needs a first sequence: from=" + options.from() + ", accepted: 1 or higher");
+        }
+        ResultStream stream = new ResultStream(options, transport, previousChainDigest, onAvailable);
         stream.eventLoop.execute(stream.subscriber::start);
         return stream;
     }
@@ -91,6 +111,16 @@ public final class ResultStream implements AutoCloseable {
         return buffer.nextSequence();
     }
 
+    /** Returns the chain digest just before {@link #nextSequence}; null until a result was taken or filtered out. */
+    public @Nullable Long chainDigest() {
+        return buffer.chainDigest();
+    }
+
+    /** Returns the id of the group that serves this stream, or an empty string while it is not known. */
+    public String groupId() {
+        return subscriber.groupId();
+    }
+
     /** Returns the node's newest sequence when the subscription began (0 for none), or {@link #UNKNOWN} before that. */
     public long newestSequence() {
         return subscriber.newestSequence();
@@ -110,7 +140,7 @@ public final class ResultStream implements AutoCloseable {
     @Override
     public void close() {
         tryExecute(subscriber::close);
-        var terminated = eventLoops.shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+        var terminated = transport.giveBack(eventLoops, CLOSE_MILLIS);
         if (!eventLoop.inEventLoop()) {
             terminated.awaitUninterruptibly(CLOSE_MILLIS);
         }

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamBuffer {
 
-    /**
-     * Each item is a result or a {@link Long} watermark. A watermark means that the filter has dropped all undelivered
-     * results below it.
-     */
+    /** The filter has dropped all undelivered results below {@code next}. The digest is that at {@code next - 1}. */
+    private record Watermark(long next, @Nullable Long chainDigest) {}
+
+    /** Each item is a result or a {@link Watermark}. */
     private final ArrayDeque<Object> items = new ArrayDeque<>();
 
     private long windowBytes;
@@ -29,6 +29,7 @@ final class StreamBuffer {
     private boolean isClaimed;
 
     private long nextSequence;
+    private @Nullable Long chainDigest;
     private @Nullable StreamEndedException end;
 
     StreamBuffer(long nextSequence, int windowBytes) {
@@ -45,11 +46,11 @@ final class StreamBuffer {
     }
 
     /** Records that no more results below {@code sequence} will arrive. */
-    synchronized void pass(long sequence) {
-        if (items.peekLast() instanceof Long) {
+    synchronized void pass(long sequence, @Nullable Long previousChainDigest) {
+        if (items.peekLast() instanceof Watermark) {
             items.pollLast();
         }
-        items.add(sequence);
+        items.add(new Watermark(sequence, previousChainDigest));
         notifyAll();
     }
 
@@ -70,10 +71,14 @@ final class StreamBuffer {
                 waitingBytes -= result.encoded().length;
                 takenBytes += result.encoded().length;
                 nextSequence = result.sequence() + 1;
+                chainDigest = result.chainDigest();
                 return result;
             }
-            if (item instanceof Long passed) {
-                nextSequence = Math.max(nextSequence, passed);
+            if (item instanceof Watermark passed) {
+                if (passed.next() >= nextSequence) {
+                    nextSequence = passed.next();
+                    chainDigest = passed.chainDigest();
+                }
                 continue;
             }
             if (end != null) {
@@ -93,6 +98,11 @@ final class StreamBuffer {
 
     synchronized long nextSequence() {
         return nextSequence;
+    }
+
+    /** The chain digest at {@code nextSequence - 1}; null until a result has been taken or skipped. */
+    synchronized @Nullable Long chainDigest() {
+        return chainDigest;
     }
 
     /** Resets flow control for a new subscription and returns its initial credit. */

@@ -18,6 +18,7 @@ import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.Random;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +50,7 @@ final class StreamSubscriber {
     private final EventLoop eventLoop;
     private final StreamOptions options;
     private final StreamBuffer buffer;
+    private final Runnable onAvailable;
     private final StreamEndpoints endpoints;
     private final Routes routes;
     private final GroupPin pin;
@@ -73,6 +75,7 @@ final class StreamSubscriber {
     private boolean hasLeader;
     private long leaderlessNanos;
     private boolean isClosed;
+    private @Nullable Future<?> ticks;
     /** When the stream was disconnected, or {@link #CONNECTED}. Written by the event loop. */
     private volatile long disconnectedNanos;
 
@@ -80,11 +83,19 @@ final class StreamSubscriber {
     private volatile long newestSequence = ResultStream.UNKNOWN;
 
     StreamSubscriber(
-            Transport transport, EventLoop eventLoop, StreamOptions options, StreamBuffer buffer, Random random) {
+            Transport transport,
+            EventLoop eventLoop,
+            StreamOptions options,
+            StreamBuffer buffer,
+            Random random,
+            @Nullable Long previousChainDigest,
+            Runnable onAvailable) {
         this.transport = transport;
         this.eventLoop = eventLoop;
         this.options = options;
         this.buffer = buffer;
+        this.chain = previousChainDigest;
+        this.onAvailable = onAvailable;
         this.endpoints = new StreamEndpoints(options.addresses());
         this.routes = new Routes(options.addresses());
         this.backoff = new Backoff(random, LONGEST_WAIT_NANOS);
@@ -94,7 +105,7 @@ final class StreamSubscriber {
     }
 
     void start() {
-        eventLoop.scheduleWithFixedDelay(this::onTimer, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        ticks = eventLoop.scheduleWithFixedDelay(this::onTimer, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
         connect(ClientClock.nanos());
     }
 
@@ -111,6 +122,10 @@ final class StreamSubscriber {
     /** The node's newest sequence when the subscription began. Any thread. */
     long newestSequence() {
         return newestSequence;
+    }
+
+    String groupId() {
+        return pin.id();
     }
 
     String lastFailure() {
@@ -229,7 +244,7 @@ final class StreamSubscriber {
         }
         if (isRelative) {
             next = subscribed.getFirstSequence();
-            buffer.pass(next);
+            buffer.pass(next, null);
         }
         isSubscribed = true;
         newestSequence = subscribed.getNewestSequence();
@@ -261,7 +276,7 @@ final class StreamSubscriber {
         }
         if (through >= next) {
             next = through + 1;
-            buffer.pass(next);
+            buffer.pass(next, results.getChainDigest());
         }
         chain = results.getChainDigest();
     }
@@ -300,6 +315,10 @@ final class StreamSubscriber {
         if (open != null) {
             open.close(detail);
         }
+        if (ticks != null) {
+            ticks.cancel(false); // the event loop may be shared
+        }
+        onAvailable.run();
     }
 
     /**
@@ -352,6 +371,11 @@ final class StreamSubscriber {
                     // not for this subscription
                 }
             }
+        }
+
+        @Override
+        public void onReadComplete(NodeLink from) {
+            onAvailable.run();
         }
 
         @Override
