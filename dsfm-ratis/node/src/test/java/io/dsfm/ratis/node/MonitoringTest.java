@@ -56,8 +56,8 @@ final class MonitoringTest {
                 scraped.putAll(scraped(get(group, node, "/metrics").body()));
             }
             Map<String, Told> documented = documented();
-            // Nodes of this test have neither a certificate nor a snapshot, and no candidates.
-            documented.keySet().removeIf(name -> name.startsWith("dsfm_candidate_"));
+            // Nodes of this test have neither a certificate nor a snapshot, and no candidates or API port.
+            documented.keySet().removeIf(name -> name.startsWith("dsfm_candidate_") || name.startsWith("dsfm_api_"));
             documented.remove(NodeMetric.SNAPSHOT_TIME.metricName());
             documented.remove(NodeMetric.CERTIFICATE.metricName());
 

@@ -52,12 +52,22 @@ public final class Canonical {
     @SuppressWarnings("unchecked") // a message's parser returns the message's class
     public static <M extends Message> M parseRequest(M prototype, byte[] bytes) {
         try {
-            byte[] canonical = Rewriter.canonical(Layout.of(prototype), bytes, Origin.CLIENT, 0);
-            return (M) prototype.getParserForType().parseFrom(canonical);
-        } catch (MalformedException e) {
-            throw new Rejection(Code.INVALID_ARGUMENT, "malformed " + nameOf(prototype) + ": " + e.getMessage());
+            return (M) prototype.getParserForType().parseFrom(request(prototype, bytes));
         } catch (InvalidProtocolBufferException e) {
             throw new Rejection(Code.INVALID_ARGUMENT, "malformed " + nameOf(prototype));
+        }
+    }
+
+    /**
+     * Validates a request without parsing it, and returns its canonical bytes.
+     *
+     * @throws Rejection if the bytes are not a valid message of the prototype's type
+     */
+    public static byte[] request(Message prototype, byte[] bytes) {
+        try {
+            return Rewriter.canonical(Layout.of(prototype), bytes, Origin.CLIENT, 0);
+        } catch (MalformedException e) {
+            throw new Rejection(Code.INVALID_ARGUMENT, "malformed " + nameOf(prototype) + ": " + e.getMessage());
         }
     }
 

@@ -11,7 +11,6 @@ import io.grpc.Status;
  * @param fate whether the call was executed
  * @param sequence the sequence of the call's input, or {@link #NO_SEQUENCE}
  */
-@SuppressWarnings("ArrayRecordComponent") // a response is not copied on its way to the socket
 public record Answer(Status.Code code, String message, byte[] response, Fate fate, long sequence) {
 
     /** The sequence of a query, and of a call that is not known to have been executed. */

@@ -2,6 +2,7 @@ package io.dsfm.ratis.api.call;
 
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.wire.IdempotencyKeys;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -28,8 +29,6 @@ public record CallOptions(
 
     /** The request header that asks for a stricter release level. */
     public static final String RELEASE_HEADER = "dsfm-release";
-
-    private static final int KEY_CHARS_MAX = 255;
 
     /**
      * Reads the options from a call's headers.
@@ -59,11 +58,11 @@ public record CallOptions(
     /** A proxy or client library may join repeated headers with a comma, so a bare key cannot contain one. */
     private static String key(String value) throws Refusal {
         String key = value.startsWith("\"") ? unquote(value) : value.indexOf(',') < 0 ? value : null;
-        if (key == null || key.isBlank() || key.length() > KEY_CHARS_MAX || !isPrintableAscii(key)) {
+        if (key == null || key.isBlank() || IdempotencyKeys.problem(key, "") != null) {
             throw invalid(
                     KEY_HEADER,
                     value,
-                    "one key of 1 to " + KEY_CHARS_MAX
+                    "one key of 1 to " + IdempotencyKeys.KEY_CHARS_MAX
                             + " printable ASCII characters, such as a UUID, in double quotes if it contains a comma");
         }
         return key;
@@ -90,15 +89,6 @@ public record CallOptions(
             }
         }
         return null;
-    }
-
-    private static boolean isPrintableAscii(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static Release release(String value) throws Refusal {

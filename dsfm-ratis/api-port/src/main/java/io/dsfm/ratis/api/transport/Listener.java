@@ -11,6 +11,7 @@ import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,6 +59,11 @@ public final class Listener implements AutoCloseable {
     /** Returns the port that is bound. */
     public int port() {
         return server.getPort();
+    }
+
+    /** Returns an event loop that serves connections. Work that runs on it needs no hand-off between threads. */
+    public EventLoop eventLoop() {
+        return eventLoops.next();
     }
 
     /** Stops accepting connections, and closes each open one once its calls have been answered. Does not block. */

@@ -1,0 +1,53 @@
+package io.dsfm.ratis.api.forward;
+
+import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.client.RefusedException;
+import io.dsfm.ratis.client.SessionLostException;
+import io.grpc.Status.Code;
+
+/**
+ * Maps the group client's failures to answers.
+ *
+ * <p>Invariants: an answer says "not executed" only if the client has guaranteed it. An unknown outcome never has the
+ * code UNAVAILABLE or RESOURCE_EXHAUSTED, which proxies and retry policies commonly retry.
+ */
+final class Failures {
+
+    private Failures() {}
+
+    /** Returns the answer to a failed submit; {@code isExpired} is whether its deadline has passed. */
+    static Answer ofSubmit(Throwable failure, boolean isExpired) {
+        if (failure instanceof RefusedException refused) {
+            return Answer.notExecuted(code(refused.reason(), Code.UNAVAILABLE), message(failure));
+        }
+        if (failure instanceof SessionLostException lost && !lost.mayBeExecuted()) {
+            return Answer.notExecuted(Code.UNAVAILABLE, message(failure));
+        }
+        return Answer.unknown(
+                isExpired ? Code.DEADLINE_EXCEEDED : Code.UNKNOWN,
+                "the call may have been executed, retry it only with its idempotency key: " + message(failure));
+    }
+
+    /** Returns the answer to a failed query, which has no effect whatever became of it. */
+    static Answer ofQuery(Throwable failure) {
+        Code code = failure instanceof RefusedException refused ? code(refused.reason(), Code.INTERNAL) : Code.INTERNAL;
+        return Answer.notExecuted(code, message(failure));
+    }
+
+    private static Code code(RefusedException.Reason reason, Code other) {
+        return switch (reason) {
+            case KEY_REUSED, INVALID -> Code.INVALID_ARGUMENT;
+            case KEY_TABLE_FULL, TOO_LARGE, OVERLOADED -> Code.RESOURCE_EXHAUSTED;
+            case KEYS_UNSUPPORTED -> Code.FAILED_PRECONDITION;
+            case DEADLINE -> Code.DEADLINE_EXCEEDED;
+            case NOT_PERMITTED -> Code.PERMISSION_DENIED;
+            case CLOSED -> Code.UNAVAILABLE;
+            case OTHER -> other;
+        };
+    }
+
+    private static String message(Throwable failure) {
+        String message = failure.getMessage();
+        return message == null ? failure.toString() : message;
+    }
+}

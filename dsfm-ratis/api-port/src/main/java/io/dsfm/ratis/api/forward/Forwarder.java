@@ -1,0 +1,205 @@
+package io.dsfm.ratis.api.forward;
+
+import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.RefusedException;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SessionLostException;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.grpc.Status.Code;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends inputs and queries to the leader through one {@link GroupClient}. The client resends them after a failover and
+ * the group deduplicates them, so a caller sees only latency. The client also enforces deadlines, so no call needs a
+ * timer here. It is opened by the first call, and replaced once it has lost its session.
+ *
+ * <p>Threading: thread-safe; only {@link #close} blocks. Futures complete on the client's thread and never fail.
+ */
+public final class Forwarder implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Forwarder.class);
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration MARGIN_MAX = Duration.ofMillis(250);
+    /** Keeps a timeout within the range of a long in nanoseconds. */
+    private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
+
+    private final Supplier<GroupClient> clients;
+    private final Executor closer;
+    private @Nullable GroupClient client;
+    private boolean isClosed;
+
+    /**
+     * Creates a forwarder.
+     *
+     * @param clients opens a client with a new client id
+     * @param closer runs a task later on the clients' thread, where closing a client does not block
+     */
+    public Forwarder(Supplier<GroupClient> clients, Executor closer) {
+        this.clients = clients;
+        this.closer = closer;
+    }
+
+    /**
+     * Returns how long to wait for the group. That is a little less than the caller's timeout, because a caller whose
+     * own timer fires first cannot learn that the call was not executed.
+     */
+    static Duration patience(@Nullable Duration timeout) {
+        if (timeout == null) {
+            return DEFAULT_TIMEOUT;
+        }
+        if (timeout.isNegative()) {
+            return Duration.ZERO;
+        }
+        long nanos = timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout.toNanos() : TIMEOUT_MAX.toNanos();
+        return Duration.ofNanos(nanos - Math.min(nanos / 10, MARGIN_MAX.toNanos()));
+    }
+
+    /** Submits an input, and turns its result into the answer with {@code decoder}. */
+    public CompletableFuture<Answer> submit(byte[] input, CallOptions options, Function<Result, Answer> decoder) {
+        Duration patience = patience(options.timeout());
+        String caller = options.key() == null ? "" : options.caller().name();
+        SubmitOptions submit = new SubmitOptions(options.release(), patience, options.key(), caller);
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        new Submit(input, submit, System.nanoTime() + patience.toNanos(), decoder, answer).send(submit, true);
+        return answer;
+    }
+
+    /** Runs a linearizable query, and turns its bytes into the answer with {@code decoder}. */
+    public CompletableFuture<Answer> query(byte[] query, CallOptions options, Function<byte[], Answer> decoder) {
+        GroupClient current = client();
+        if (current == null) {
+            return CompletableFuture.completedFuture(shuttingDown());
+        }
+        return current.query(query, patience(options.timeout())).handle((bytes, failure) -> {
+            if (failure == null) {
+                return decode(decoder, bytes, Answer.NO_SEQUENCE);
+            }
+            replaceIfBroken(current, failure);
+            return Failures.ofQuery(failure);
+        });
+    }
+
+    /** Answers the calls in flight, as unknown unless they were never sent, and refuses all later ones. */
+    @Override
+    public void close() {
+        GroupClient last;
+        synchronized (this) {
+            isClosed = true;
+            last = client;
+            client = null;
+        }
+        if (last != null) {
+            last.close();
+        }
+    }
+
+    /** One submitted call. */
+    private final class Submit {
+
+        private final byte[] input;
+        private final SubmitOptions options;
+        private final long deadlineNanos;
+        private final Function<Result, Answer> decoder;
+        private final CompletableFuture<Answer> answer;
+
+        Submit(
+                byte[] input,
+                SubmitOptions options,
+                long deadlineNanos,
+                Function<Result, Answer> decoder,
+                CompletableFuture<Answer> answer) {
+            this.input = input;
+            this.options = options;
+            this.deadlineNanos = deadlineNanos;
+            this.decoder = decoder;
+            this.answer = answer;
+        }
+
+        void send(SubmitOptions attempt, boolean isFirst) {
+            GroupClient current = client();
+            if (current == null) {
+                answer.complete(shuttingDown());
+                return;
+            }
+            CompletableFuture<Result> sent = current.trySubmit(input, attempt);
+            if (sent == null) {
+                answer.complete(Answer.notExecuted(
+                        Code.RESOURCE_EXHAUSTED,
+                        "too many calls from this node are waiting for the leader, retry with backoff"));
+                return;
+            }
+            sent.whenComplete((result, failure) -> {
+                if (failure == null) {
+                    answer.complete(decode(decoder, result, result.sequence()));
+                    return;
+                }
+                replaceIfBroken(current, failure);
+                long leftNanos = deadlineNanos - System.nanoTime();
+                if (isFirst && failure instanceof SessionLostException lost && !lost.mayBeExecuted()) {
+                    send(options.withDeadline(Duration.ofNanos(leftNanos)), false);
+                } else {
+                    answer.complete(Failures.ofSubmit(failure, leftNanos <= 0));
+                }
+            });
+        }
+    }
+
+    private static <T> Answer decode(Function<T, Answer> decoder, T output, long sequence) {
+        try {
+            return decoder.apply(output);
+        } catch (RuntimeException e) {
+            return Answer.rejected(
+                    Code.INTERNAL, "the call was executed, but its reply is malformed: " + e.getMessage(), sequence);
+        }
+    }
+
+    private synchronized @Nullable GroupClient client() {
+        if (client == null && !isClosed) {
+            client = clients.get();
+        }
+        return client;
+    }
+
+    /** A refusal may concern one request or the whole client. Replacing a healthy client would fail other calls. */
+    private void replaceIfBroken(GroupClient used, Throwable failure) {
+        if (failure instanceof SessionLostException) {
+            replace(used, failure);
+        } else if (isRefusal(failure, RefusedException.Reason.NOT_PERMITTED)
+                || isRefusal(failure, RefusedException.Reason.OTHER)) {
+            used.ready().whenComplete((ignored, loss) -> {
+                if (loss != null && !isRefusal(loss, RefusedException.Reason.DEADLINE)) {
+                    replace(used, loss);
+                }
+            });
+        }
+    }
+
+    private static boolean isRefusal(Throwable failure, RefusedException.Reason reason) {
+        return failure instanceof RefusedException refused && refused.reason() == reason;
+    }
+
+    private void replace(GroupClient lost, Throwable why) {
+        synchronized (this) {
+            if (!lost.equals(client)) {
+                return;
+            }
+            client = null;
+        }
+        LOG.warn("the API port lost its session, and opens a new one for the next call: {}", why.getMessage());
+        closer.execute(lost::close);
+    }
+
+    private static Answer shuttingDown() {
+        return Answer.notExecuted(Code.UNAVAILABLE, "this node is shutting down, retry on another node");
+    }
+}

@@ -1,0 +1,125 @@
+package io.dsfm.ratis.api.grpc;
+
+import static io.grpc.Metadata.ASCII_STRING_MARSHALLER;
+
+import io.dsfm.ratis.api.call.Admission;
+import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.api.call.Methods;
+import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.UnaryMethod;
+import io.dsfm.ratis.api.transport.Listener;
+import io.dsfm.ratis.tls.Caller;
+import io.grpc.Context;
+import io.grpc.Deadline;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status.Code;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves the unary methods over gRPC, and refuses unknown ones. A call holds its permit from the arrival of its request
+ * until the method has answered. Cancelling does not release it, because the group client still holds the request.
+ *
+ * <p>Threading: a call is handled on its connection's event loop, and answered on the thread that completes its future.
+ */
+final class UnaryHandler implements ServerCallHandler<byte[], byte[]> {
+
+    private static final Map<String, Metadata.Key<String>> HEADERS = Map.of(
+            CallOptions.KEY_HEADER, Metadata.Key.of(CallOptions.KEY_HEADER, ASCII_STRING_MARSHALLER),
+            CallOptions.RELEASE_HEADER, Metadata.Key.of(CallOptions.RELEASE_HEADER, ASCII_STRING_MARSHALLER));
+
+    private final Methods methods;
+    private final Admission admission;
+
+    UnaryHandler(Methods methods, Admission admission) {
+        this.methods = methods;
+        this.admission = admission;
+    }
+
+    /** Returns the caller that the transport has authenticated. */
+    static Caller caller(ServerCall<?, ?> call) {
+        return Objects.requireNonNull(call.getAttributes().get(Listener.CALLER), "the connection has no caller");
+    }
+
+    @Override
+    public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+        long startNanos = System.nanoTime();
+        call.request(2); // to notice a second message
+        return new ServerCall.Listener<>() {
+            private byte @Nullable [] request;
+            private int messages;
+
+            @Override
+            public void onMessage(byte[] message) {
+                request = message;
+                messages++;
+            }
+
+            @Override
+            public void onHalfClose() {
+                byte[] received = request;
+                request = null;
+                try {
+                    if (received == null || messages > 1) {
+                        throw new Refusal(Code.INVALID_ARGUMENT, "a unary call needs exactly one request message");
+                    }
+                    run(call, headers, received, startNanos);
+                } catch (Refusal refusal) {
+                    answer(call, refusal.answer(), startNanos);
+                }
+            }
+        };
+    }
+
+    private void run(ServerCall<byte[], byte[]> call, Metadata headers, byte[] request, long startNanos)
+            throws Refusal {
+        String name = call.getMethodDescriptor().getFullMethodName();
+        UnaryMethod method = methods.find(name);
+        if (method == null) {
+            throw methods.unknown(name);
+        }
+        CallOptions options = CallOptions.parse(caller(call), header -> values(headers, header), timeout());
+        Admission.Permit permit = admission.tryAdmit();
+        if (permit == null) {
+            throw admission.tooManyCalls();
+        }
+        if (!permit.tryReserve(request.length)) {
+            permit.close();
+            throw admission.tooManyBytes();
+        }
+        method.call(request, options).thenAccept(answer -> {
+            permit.close();
+            answer(call, answer, startNanos);
+        });
+    }
+
+    private void answer(ServerCall<byte[], byte[]> call, Answer answer, long startNanos) {
+        methods.onAnswered(answer, System.nanoTime() - startNanos);
+        if (!call.isCancelled()) {
+            Replies.send(call, answer);
+        }
+    }
+
+    private static List<String> values(Metadata headers, String name) {
+        Iterable<String> found = headers.getAll(HEADERS.get(name));
+        if (found == null) {
+            return List.of();
+        }
+        List<String> values = new ArrayList<>(1);
+        found.forEach(values::add);
+        return values;
+    }
+
+    private static @Nullable Duration timeout() {
+        Deadline deadline = Context.current().getDeadline();
+        return deadline == null ? null : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
+    }
+}

@@ -1,0 +1,56 @@
+package io.dsfm.ratis.api.method;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.tls.Caller;
+import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.Canonical;
+import io.grpc.Status.Code;
+
+/** What a call must pass before it is forwarded. The leader sees only the node's certificate, not the caller's. */
+public final class Checks {
+
+    private Checks() {}
+
+    /** Refuses a caller that lacks the right. */
+    public static void requireRight(ApiHost host, Caller caller, Right right) throws Refusal {
+        if (!caller.may(right)) {
+            throw new Refusal(Code.PERMISSION_DENIED, host.deny(caller, right));
+        }
+    }
+
+    /** Refuses a request that makes an input or query of more than the group's limit. */
+    static void requireSize(ApiHost host, int sizeBytes) throws Refusal {
+        int limitBytes = host.config().limits().inputBytes();
+        if (sizeBytes > limitBytes) {
+            throw new Refusal(
+                    Code.RESOURCE_EXHAUSTED,
+                    "request too large: inputBytes=" + sizeBytes + ", accepted: up to limits.input-bytes="
+                            + limitBytes);
+        }
+    }
+
+    /** Returns the canonical encoding of a request, or refuses one that is malformed or nested too deeply. */
+    static byte[] canonical(Message prototype, byte[] request) throws Refusal {
+        try {
+            return Canonical.request(prototype, request);
+        } catch (Rejection e) {
+            throw new Refusal(Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Parses a request of one of the port's own methods. */
+    @SuppressWarnings("unchecked") // a message's parser returns the message's class
+    public static <M extends Message> M parse(M prototype, byte[] request) throws Refusal {
+        try {
+            return (M) prototype.getParserForType().parseFrom(canonical(prototype, request));
+        } catch (InvalidProtocolBufferException e) {
+            throw new Refusal(
+                    Code.INVALID_ARGUMENT,
+                    "malformed " + prototype.getDescriptorForType().getFullName() + ": " + e.getMessage());
+        }
+    }
+}

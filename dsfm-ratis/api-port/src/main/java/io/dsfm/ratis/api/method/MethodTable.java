@@ -1,0 +1,138 @@
+package io.dsfm.ratis.api.method;
+
+import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.Methods;
+import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.UnaryMethod;
+import io.dsfm.ratis.api.forward.Forwarder;
+import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.service.schema.Schema;
+import io.grpc.Status.Code;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The methods of the application version that the node runs, and the port's own. The first lookup after an activation
+ * rebuilds the table.
+ *
+ * <p>Threading: thread-safe.
+ */
+public final class MethodTable implements Methods {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MethodTable.class);
+
+    private final ApiHost host;
+    private final Forwarder forwarder;
+    private final ObjLongConsumer<Answer> metrics;
+    private final Health health;
+    private final List<UnaryMethod> builtIn = new ArrayList<>();
+    private volatile Version version;
+
+    /** What one schema provides. */
+    private record Version(byte[] encoded, @Nullable Schema schema, Map<String, UnaryMethod> byName) {}
+
+    /** Creates the table; {@code metrics} receives each answer and its latency in nanoseconds. */
+    public MethodTable(ApiHost host, Forwarder forwarder, ObjLongConsumer<Answer> metrics) {
+        this.host = host;
+        this.forwarder = forwarder;
+        this.metrics = metrics;
+        this.health = new Health(host::isReady, this::services);
+        builtIn.addAll(new GroupMethods(host, forwarder).all());
+        builtIn.add(health.check());
+        version = build(new byte[0]);
+    }
+
+    /** Returns {@code package.Service/Method}. */
+    public static String fullName(MethodDescriptor method) {
+        return method.getService().getFullName() + "/" + method.getName();
+    }
+
+    /** Returns the status that the health service reports. */
+    public Health health() {
+        return health;
+    }
+
+    /** Returns the active version's schema, or null if the state machine is not a service. */
+    public @Nullable Schema schema() {
+        return current().schema();
+    }
+
+    /** Returns the application's service, if there is one, and then the port's own. */
+    public List<ServiceDescriptor> services() {
+        Schema schema = schema();
+        return schema == null
+                ? List.of(GroupMethods.SERVICE, Health.SERVICE)
+                : List.of(schema.service(), GroupMethods.SERVICE, Health.SERVICE);
+    }
+
+    @Override
+    public @Nullable UnaryMethod find(String fullName) {
+        return current().byName().get(fullName);
+    }
+
+    @Override
+    public List<String> names() {
+        return List.copyOf(current().byName().keySet());
+    }
+
+    @Override
+    public Refusal unknown(String fullName) {
+        boolean isStreaming = services().stream()
+                .flatMap(service -> service.getMethods().stream())
+                .anyMatch(
+                        method -> method.isServerStreaming() && fullName(method).equals(fullName));
+        return isStreaming
+                ? new Refusal(Code.UNIMPLEMENTED, "streaming method, use gRPC: " + Refusal.quote(fullName))
+                : Methods.super.unknown(fullName);
+    }
+
+    @Override
+    public void onAnswered(Answer answer, long elapsedNanos) {
+        metrics.accept(answer, elapsedNanos);
+    }
+
+    private Version current() {
+        Version known = version;
+        return known.encoded() == host.schema() ? known : refresh();
+    }
+
+    private synchronized Version refresh() {
+        byte[] encoded = host.schema();
+        if (version.encoded() != encoded) {
+            version = build(encoded);
+        }
+        return version;
+    }
+
+    private Version build(byte[] encoded) {
+        Schema schema = decode(encoded);
+        List<UnaryMethod> methods = new ArrayList<>();
+        if (schema != null) {
+            for (MethodDescriptor method : schema.service().getMethods()) {
+                methods.add(new CheckedMethod(method, new ServiceMethod(host, forwarder, method)));
+            }
+        }
+        methods.addAll(builtIn);
+        Map<String, UnaryMethod> byName = new LinkedHashMap<>();
+        methods.forEach(method -> byName.put(fullName(method.descriptor()), method));
+        return new Version(encoded, schema, byName);
+    }
+
+    /** A state machine on the SPI may have a schema in a format of its own. */
+    private static @Nullable Schema decode(byte[] encoded) {
+        try {
+            return encoded.length == 0 ? null : Schema.decode(encoded);
+        } catch (IllegalArgumentException e) {
+            LOG.info("the API port offers only dsfm.v1.Group for this application: {}", e.getMessage());
+            return null;
+        }
+    }
+}
