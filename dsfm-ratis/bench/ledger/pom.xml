@@ -33,6 +33,15 @@
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-cli-unshaded</artifactId>
         </dependency>
+        <!-- The nodes' API port, and grpc-java for its client. -->
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-api-port-unshaded</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-protobuf</artifactId>
+        </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-service</artifactId>

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run.sh",
         description = "Measures a ledger on the service library.",
-        subcommands = {Throughput.class, SnapshotPause.class},
+        subcommands = {Throughput.class, SnapshotPause.class, GrpcComparison.class},
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         scope = CommandLine.ScopeType.INHERIT)
@@ -31,7 +31,7 @@ public final class LedgerBench {
         }
     }
 
-    /** What both commands need from the command line. */
+    /** What all commands need from the command line. */
     @Command
     static final class Common {
 

@@ -4,6 +4,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.LoadGenerator;
 import io.dsfm.ratis.harness.load.Measurement;
@@ -15,6 +16,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** Three node processes with the default configuration, and one client. */
 final class LedgerGroup implements AutoCloseable {
@@ -31,11 +33,25 @@ final class LedgerGroup implements AutoCloseable {
     private int accounts;
 
     LedgerGroup(String application, String variant, Requests requests, Path directory, int window) {
+        this(application, variant, requests, directory, window, UnaryOperator.identity());
+    }
+
+    LedgerGroup(
+            String application,
+            String variant,
+            Requests requests,
+            Path directory,
+            int window,
+            UnaryOperator<NodeConfig> change) {
         this.requests = requests;
         ClusterOptions options =
                 ClusterOptions.of(application, directory, Collections.nCopies(NODES, List.of(variant)));
-        cluster = LocalCluster.start(options.withHeapMegabytes(HEAP_MEGABYTES));
+        cluster = LocalCluster.start(options.withHeapMegabytes(HEAP_MEGABYTES).withConfiguration(change));
         client = GroupClient.connect(new ClientOptions(cluster.clientAddresses(), options.group(), 1, window, TIMEOUT));
+    }
+
+    LocalCluster cluster() {
+        return cluster;
     }
 
     void openAccounts(int count) {
@@ -61,7 +77,7 @@ final class LedgerGroup implements AutoCloseable {
         return measured.perSecond();
     }
 
-    private CompletableFuture<?> transfer() {
+    CompletableFuture<?> transfer() {
         return client.submit(requests.randomTransfer(random, accounts)).thenAccept(result -> {
             if (result.events().size() != 1) {
                 throw new IllegalStateException("a transfer was rejected");

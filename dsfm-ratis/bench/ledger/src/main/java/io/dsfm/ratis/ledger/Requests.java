@@ -60,10 +60,19 @@ enum Requests {
 
     abstract byte[] transfer(long from, long to, long cents);
 
-    /** A transfer between two different accounts, chosen uniformly. */
     byte[] randomTransfer(SplittableRandom random, int accounts) {
+        TransferRequest request = randomRequest(random, accounts);
+        return transfer(request.getFrom(), request.getTo(), request.getCents());
+    }
+
+    /** A transfer between two different accounts, chosen uniformly. */
+    static TransferRequest randomRequest(SplittableRandom random, int accounts) {
         int from = random.nextInt(accounts);
         int to = (from + random.nextInt(1, accounts)) % accounts;
-        return transfer(from + 1L, to + 1L, random.nextInt(1, TRANSFER_CENTS_MAX));
+        return TransferRequest.newBuilder()
+                .setFrom(from + 1L)
+                .setTo(to + 1L)
+                .setCents(random.nextInt(1, TRANSFER_CENTS_MAX))
+                .build();
     }
 }
