@@ -65,6 +65,17 @@
             <artifactId>dsfm-service</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- A client of the API port. The nodes load the port itself from lib/api. -->
+        <dependency>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-netty</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-stub</artifactId>
+            <scope>test</scope>
+        </dependency>
         <dependency>
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>

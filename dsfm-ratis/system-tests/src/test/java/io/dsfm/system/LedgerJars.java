@@ -37,10 +37,14 @@ final class LedgerJars {
     private final String java;
 
     LedgerJars(Path directory) throws IOException {
+        this(directory, "ledger");
+    }
+
+    LedgerJars(Path directory, String protoPackage) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.protoc = Files.copy(downloadedProtoc(), directory.resolve("protoc"));
         assertThat(protoc.toFile().setExecutable(true)).isTrue();
-        this.proto = replace(Files.readString(TEMPLATE.resolve("proto/ledger.proto")), "@proto-package@", "ledger");
+        this.proto = replace(Files.readString(TEMPLATE.resolve("proto/ledger.proto")), "@proto-package@", protoPackage);
         this.java = replace(
                 Files.readString(TEMPLATE.resolve("java/com/example/ledger/Ledger.java")), "@application@", "ledger");
     }
