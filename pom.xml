@@ -83,6 +83,7 @@
         <!-- The native epoll jars of 4.2.19 and 4.2.20 are not available. -->
         <netty.version>4.2.18.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
+        <h2.version>2.5.252</h2.version>
         <postgresql.version>42.7.15</postgresql.version>
         <prometheus.version>1.10.0</prometheus.version>
         <gson.version>2.13.1</gson.version>
@@ -204,6 +205,12 @@
                 <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-export</artifactId>
                 <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-export</artifactId>
+                <version>${project.version}</version>
+                <type>test-jar</type>
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
@@ -375,6 +382,11 @@
                 <groupId>org.apache.kafka</groupId>
                 <artifactId>kafka-clients</artifactId>
                 <version>${kafka.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.h2database</groupId>
+                <artifactId>h2</artifactId>
+                <version>${h2.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.postgresql</groupId>

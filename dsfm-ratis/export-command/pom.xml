@@ -42,6 +42,12 @@
             <artifactId>jspecify</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-export</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.assertj</groupId>
             <artifactId>assertj-core</artifactId>
             <scope>test</scope>

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "",
             "Environment:",
             "  DSFM_NODES            client addresses, if there is no --nodes or --config",
-            "  DSFM_LOG_LEVEL        ERROR, WARN (default; INFO for nodes), INFO or DEBUG",
+            "  DSFM_LOG_LEVEL        ERROR, WARN (default; INFO for node and export), INFO or DEBUG",
             "  DSFM_RATIS_LOG_LEVEL  the log level of Apache Ratis (default WARN)",
             "  NO_COLOR              disables colors if set",
             "  JAVA_HOME             the JDK to use (default: java on the PATH)",
@@ -127,12 +127,13 @@ public final class Dsfm implements Runnable {
         return input;
     }
 
-    /** Sets the default log level (INFO for a node, otherwise WARN) and runs the command. */
+    /** Sets the default log level (INFO for a node or an exporter, otherwise WARN) and runs the command. */
     private int execute(ParseResult parsed) {
-        boolean node =
-                parsed.subcommands().stream().anyMatch(sub -> sub.commandSpec().userObject() instanceof NodeCommand);
+        boolean isServer = parsed.subcommands().stream()
+                .map(sub -> sub.commandSpec().userObject())
+                .anyMatch(command -> command instanceof NodeCommand || command instanceof SubscriberCommand);
         try {
-            LogLevel.configure(environment, node ? "INFO" : "WARN");
+            LogLevel.configure(environment, isServer ? "INFO" : "WARN");
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }

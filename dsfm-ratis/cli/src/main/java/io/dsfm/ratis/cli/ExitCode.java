@@ -1,7 +1,9 @@
 package io.dsfm.ratis.cli;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The exit codes of {@code dsfm}. They are stable across versions. */
 public enum ExitCode {
@@ -20,7 +22,11 @@ public enum ExitCode {
     /** The client's certificate lacks a right. The message names the certificate and the right. */
     NOT_PERMITTED(6, "The client's certificate lacks the required permission"),
     /** A bug in DSFM or in a state machine. */
-    INTERNAL(70, "Internal error in DSFM or in a state machine");
+    INTERNAL(70, "Internal error in DSFM or in a state machine"),
+    /** The results that an exporter needs next are no longer retained. */
+    NOT_RETAINED(7, "The results to export are no longer retained"),
+    /** The group's history is not the one that was exported, for example after a restore. */
+    OTHER_HISTORY(8, "The group's history differs from the exported one");
 
     private final int code;
     private final String meaning;
@@ -38,9 +44,9 @@ public enum ExitCode {
     /** Returns the table of exit codes for {@code --help}. */
     static Map<String, String> list() {
         Map<String, String> list = new LinkedHashMap<>();
-        for (ExitCode exitCode : values()) {
-            list.put(Integer.toString(exitCode.code), exitCode.meaning);
-        }
+        Stream.of(values())
+                .sorted(Comparator.comparingInt(ExitCode::code))
+                .forEach(exitCode -> list.put(Integer.toString(exitCode.code), exitCode.meaning));
         list.put("128+N", "Killed by signal N");
         return list;
     }

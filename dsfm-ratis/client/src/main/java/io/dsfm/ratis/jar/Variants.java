@@ -25,6 +25,11 @@ public final class Variants {
         return all(ApplicationClassPath.ofProcess());
     }
 
+    /** Like {@link #all()}, but reads the application's jars again, in a new class loader. */
+    public static List<StateMachineProvider> reloaded() {
+        return all(new ApplicationClassPath(System.getProperty(ApplicationClassPath.PROPERTY, "")));
+    }
+
     static List<StateMachineProvider> all(ApplicationClassPath application) {
         ClassLoader own = application.loader().orElse(null);
         List<StateMachineProvider> all = new ArrayList<>();

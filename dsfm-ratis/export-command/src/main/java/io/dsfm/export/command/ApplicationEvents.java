@@ -1,0 +1,193 @@
+package io.dsfm.export.command;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dsfm.export.EventFormat;
+import io.dsfm.export.ExportException;
+import io.dsfm.export.JsonEvent;
+import io.dsfm.export.SinkException;
+import io.dsfm.export.VersionCheck;
+import io.dsfm.ratis.stream.StreamResult;
+import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.TextFormat;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceConfigurationError;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Converts events with the application's text format, to the type names and fields that {@code dsfm tail} shows. Until
+ * {@link #require} is called, and for events without fields, the JSON holds the bytes in base64.
+ *
+ * <p>Threading: the exporter's thread.
+ */
+final class ApplicationEvents implements EventFormat, VersionCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ApplicationEvents.class);
+
+    private static final String UNKNOWN_FIELDS = "\"@unknown\":";
+
+    private final ObjectMapper mapper = new ObjectMapper();
+    private final Builds builds;
+    /** The active version's format, followed for a service by those of its other versions. */
+    private List<Format> formats = List.of(new Format(TextFormat.HEXADECIMAL));
+
+    private boolean isService;
+    private boolean hasWarned;
+    private String application = "";
+    private int version;
+
+    /** Reads the application's jars as they are now. */
+    interface Builds {
+        List<StateMachineProvider> load(String application) throws IOException;
+    }
+
+    private record Format(TextFormat text, Map<Integer, String> names) {
+
+        Format(TextFormat text) {
+            this(text, new HashMap<>());
+        }
+    }
+
+    private record Converted(String type, String json) {}
+
+    ApplicationEvents(Builds builds) {
+        this.builds = builds;
+    }
+
+    @Override
+    public void require(String name, int active) throws ExportException {
+        List<StateMachineProvider> found;
+        try {
+            found = builds.load(name).stream()
+                    .filter(build -> build.application().equals(name))
+                    .sorted(Comparator.comparing(StateMachineProvider::specificationVersion, Comparator.reverseOrder()))
+                    .toList();
+        } catch (IOException | ServiceConfigurationError | LinkageError e) {
+            throw new ExportException(ExportException.Reason.INVALID, "the application cannot be loaded: " + e, e);
+        }
+        if (found.isEmpty() || found.get(0).specificationVersion() < active) {
+            throw new ExportException(
+                    ExportException.Reason.INVALID,
+                    "the group runs version " + active + " of application '" + name + "', but the exporter has "
+                            + (found.isEmpty()
+                                    ? "no jar for it"
+                                    : "version " + found.get(0).specificationVersion())
+                            + "; put the current jar in DSFM_CLASSPATH and start again, or export raw bytes with --base64");
+        }
+        isService = found.get(0).schema().length > 0;
+        formats = found.stream()
+                .sorted(Comparator.comparing(build -> isService && build.specificationVersion() != active))
+                .limit(isService ? found.size() : 1)
+                .map(build -> new Format(build.textFormat()))
+                .toList();
+        application = name;
+        version = active;
+        LOG.info("loaded the application's events: application={}, activeVersion={}", name, active);
+    }
+
+    @Override
+    public List<JsonEvent> events(StreamResult result) throws SinkException {
+        try {
+            return convert(result);
+        } catch (LinkageError e) {
+            // A build has overwritten the jar before all of its classes were needed.
+            try {
+                require(application, version);
+            } catch (ExportException unusable) {
+                throw new SinkException(SinkException.Kind.PERMANENT, String.valueOf(unusable.getMessage()), e);
+            }
+            return convert(result);
+        }
+    }
+
+    private List<JsonEvent> convert(StreamResult result) throws SinkException {
+        List<JsonEvent> events = new ArrayList<>(result.events().size());
+        Instant time = Instant.ofEpochSecond(0, result.timestampNanos());
+        for (StreamResult.Event event : result.events()) {
+            try {
+                Converted converted = convert(event, result.sequence());
+                events.add(new JsonEvent(result.sequence(), events.size(), time, converted.type(), converted.json()));
+            } catch (JsonProcessingException | RuntimeException e) {
+                throw new SinkException(
+                        SinkException.Kind.PERMANENT,
+                        "the application's text format failed: sequence=" + result.sequence() + ", " + e
+                                + "; fix it, or export raw bytes with --base64",
+                        e);
+            }
+        }
+        return events;
+    }
+
+    private Converted convert(StreamResult.Event event, long sequence) throws JsonProcessingException {
+        Converted partial = null;
+        for (Format format : formats) {
+            Converted converted = convert(event, format);
+            if (converted != null && !(isService && converted.json().contains(UNKNOWN_FIELDS))) {
+                return converted;
+            }
+            partial = partial == null ? converted : partial;
+        }
+        // Stopping would let any client halt the export, with a request whose extra field ends up in an event.
+        if (isService && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "an event has a type or fields that the jar does not declare, so their bytes are exported; this is logged once: sequence={}",
+                    sequence);
+        }
+        return partial != null
+                ? partial
+                : new Converted(
+                        isService ? Integer.toString(event.type()) : name(event, formats.get(0)),
+                        "{\"base64\":\"" + Base64.getEncoder().encodeToString(event.payload()) + "\"}");
+    }
+
+    /** Returns null if the format has no fields for the event. */
+    private @Nullable Converted convert(StreamResult.Event event, Format format) throws JsonProcessingException {
+        Map<String, Object> fields = format.text().eventFields(event.type(), ByteBuffer.wrap(event.payload()));
+        String name = name(event, format);
+        if (isService && (fields.isEmpty() || name.contains("+"))) {
+            // Only the text tells an empty message from an unknown one, and which of two messages with one type it is.
+            String[] text = format.text()
+                    .formatEvent(event.type(), ByteBuffer.wrap(event.payload()))
+                    .split(" ", 2);
+            if (text.length < 2 || text[1].startsWith("(")) {
+                return null;
+            }
+            name = text[0];
+        } else if (fields.isEmpty()) {
+            return null;
+        }
+        return new Converted(name, escapeLoneSurrogates(mapper.writeValueAsString(fields)));
+    }
+
+    private static String name(StreamResult.Event event, Format format) {
+        return format.names().computeIfAbsent(event.type(), format.text()::formatEventType);
+    }
+
+    /** UTF-8 cannot encode them, so a sink would store question marks. */
+    private static String escapeLoneSurrogates(String json) {
+        StringBuilder escaped = null;
+        for (int i = 0; i < json.length(); ) {
+            int point = json.codePointAt(i);
+            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
+                escaped = escaped == null ? new StringBuilder().append(json, 0, i) : escaped;
+                escaped.append("\\u").append(HexFormat.of().toHexDigits((char) point));
+            } else if (escaped != null) {
+                escaped.appendCodePoint(point);
+            }
+            i += Character.charCount(point);
+        }
+        return escaped == null ? json : escaped.toString();
+    }
+}

@@ -1,0 +1,43 @@
+package io.dsfm.export.command;
+
+import io.dsfm.export.EventFormat;
+import io.dsfm.export.Sink;
+import io.dsfm.ratis.cli.CommandException;
+import org.jspecify.annotations.Nullable;
+
+/** The options of one kind of sink, as a picocli mixin. It must not create a logger before {@link #sink} is called. */
+interface Destination {
+
+    /**
+     * The options that all sinks share.
+     *
+     * @param from the first sequence, or {@code StreamOptions.OLDEST}; null without {@code --from}
+     */
+    record Shared(
+            String name,
+            @Nullable String user,
+            @Nullable String password,
+            @Nullable Long from,
+            EventFormat format) {
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    /** Returns the option that selects this sink, with its parameter, for messages. */
+    String option();
+
+    /** Whether any of this sink's options was given. */
+    boolean isSelected();
+
+    /** Creates the sink, without connecting. An {@link IllegalArgumentException} is reported as a usage error. */
+    Sink sink(Shared shared) throws CommandException;
+
+    /** Says how to go on from the oldest retained result, accepting a gap. */
+    String adviceAfterGap();
+
+    /** Says how to export a group with another history. */
+    String adviceAfterRestore();
+}

@@ -1,0 +1,240 @@
+package io.dsfm.export.command;
+
+import static java.util.stream.Collectors.joining;
+
+import io.dsfm.export.ExportException;
+import io.dsfm.export.ExportStatus;
+import io.dsfm.export.Exporter;
+import io.dsfm.export.Sink;
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.SubscriberCommand;
+import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.http.HttpPort;
+import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.jar.Variants;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.Unmatched;
+
+/** {@code dsfm export}: copies the group's events to a sink. */
+@Command(
+        name = "export",
+        description = {
+            "Copies the group's events to a database or to Kafka, exactly once and in order.",
+            "Runs until it is stopped, and resumes after outages of the sink or the group. Start a second exporter for availability: the one that starts last is active, and the other stands by.",
+            "Never skips a result: exits with 7 if the next one is no longer retained, and with 8 if the group has another history, as after a restore. With --deadline, exits with 4 if it cannot start in that time."
+        })
+final class ExportCommand extends SubscriberCommand {
+
+    private static final int WINDOW_BYTES = 4 << 20;
+
+    @Mixin
+    private JdbcOptions jdbc;
+
+    @Option(names = "--user", paramLabel = "USER", description = "The user name for the sink.")
+    private @Nullable String user;
+
+    @Option(
+            names = "--password-file",
+            paramLabel = "FILE",
+            description =
+                    "A file with the sink's password (default: the " + Password.VARIABLE + " environment variable).")
+    private @Nullable Path passwordFile;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            defaultValue = "default",
+            description = "The name of the export, which its active and standby exporters share (default: default).")
+    private String name;
+
+    @Option(
+            names = "--from",
+            paramLabel = "S",
+            converter = FromConverter.class,
+            description =
+                    "Where a new export starts: a sequence (default: 1), or 'first' for the oldest retained result. Ignored once the sink has a position.")
+    private @Nullable Long from;
+
+    @Option(names = "--base64", description = "Export the events' raw bytes, without the application's jar.")
+    private boolean isBase64;
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            converter = AddressConverter.class,
+            description = "Serve /metrics, /healthz and /readyz at this address.")
+    private @Nullable HostPort http;
+
+    /** Collected here, because picocli's message would repeat a misplaced password. */
+    @Unmatched
+    private List<String> unknown = new ArrayList<>();
+
+    /** Why the exporter did not start within the deadline. Written by a timer. */
+    private volatile @Nullable String timeout;
+
+    @Override
+    public Integer call() throws Exception {
+        requireNoUnknown();
+        Destination destination = destination(List.of(jdbc));
+        StreamOptions options = streamOptions()
+                .from(Objects.requireNonNullElse(from, 1L))
+                .source(StreamOptions.Source.LEADER) // never lags, and has the results that the clients got
+                .windowBytes(WINDOW_BYTES)
+                .build();
+        List<InstanceProfile> instances = configuredInstances();
+        ApplicationEvents events = new ApplicationEvents(application -> builds(application, instances));
+        Sink sink;
+        try {
+            String password = Password.read(passwordFile, environment());
+            sink = destination.sink(new Destination.Shared(name, user, password, from, events));
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+        }
+        Exporter.Builder builder = Exporter.builder(options, sink);
+        Exporter exporter = (isBase64 ? builder : builder.versionCheck(events)).build();
+        HttpPort port = listen(sink, exporter);
+        ExportShutdown shutdown = new ExportShutdown(exporter);
+        try (port;
+                shutdown) {
+            stopUnlessStarted(exporter);
+            exporter.run();
+        } catch (ExportException e) {
+            throw failure(e, destination);
+        }
+        if (timeout != null) {
+            throw new CommandException(ExitCode.UNREACHABLE, timeout);
+        }
+        return ExitCode.OK.code();
+    }
+
+    private void requireNoUnknown() throws CommandException {
+        if (!unknown.isEmpty()) {
+            String option = unknown.get(0).split("=", 2)[0];
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    (option.matches("--[a-z-]{1,32}") ? "unknown option " + option : "an argument belongs to no option")
+                            + "; see 'dsfm export --help'"
+                            + (option.startsWith("--pass") ? "; a password comes from " + Password.SOURCES : ""));
+        }
+    }
+
+    private static Destination destination(List<Destination> all) throws CommandException {
+        List<Destination> selected =
+                all.stream().filter(Destination::isSelected).toList();
+        if (selected.size() != 1) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "give the options of exactly one sink: "
+                            + all.stream().map(Destination::option).collect(joining(" or ")));
+        }
+        return selected.get(0);
+    }
+
+    private static List<StateMachineProvider> builds(String application, List<InstanceProfile> instances)
+            throws IOException {
+        List<StateMachineProvider> builds = new ArrayList<>(Variants.reloaded());
+        for (InstanceProfile instance : instances) {
+            Path jar = instance.jar();
+            if (jar != null) {
+                builds.add(VariantJar.open(jar, application, instance.variant()));
+            }
+        }
+        return builds;
+    }
+
+    private @Nullable HttpPort listen(Sink sink, Exporter exporter) throws CommandException {
+        if (http == null) {
+            return null;
+        }
+        InetSocketAddress address = new InetSocketAddress(http.host(), http.port());
+        if (address.isUnresolved()) {
+            throw new CommandException(ExitCode.USAGE, "--http: unknown host: found '" + http.host() + "'");
+        }
+        try {
+            HttpPort port = new HttpPort(address, ExportPages.site(sink.toString(), exporter::status), null);
+            LoggerFactory.getLogger(Exporter.class).info("serves metrics at http://{}/metrics", http);
+            return port;
+        } catch (UncheckedIOException e) {
+            throw new CommandException(ExitCode.FAILED, "--http: " + e.getMessage(), e);
+        }
+    }
+
+    private void stopUnlessStarted(Exporter exporter) {
+        Duration deadline = givenDeadline();
+        if (deadline != null) {
+            CompletableFuture.delayedExecutor(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(() -> {
+                        ExportStatus status = exporter.status();
+                        if (!exporter.hasStarted()) {
+                            timeout = "the export did not start: deadline=" + deadline.toMillis() + "ms; "
+                                    + (status.problem().isEmpty()
+                                            ? "the sink or the group has not answered"
+                                            : status.problem());
+                            exporter.stop();
+                        }
+                    });
+        }
+    }
+
+    private static CommandException failure(ExportException failure, Destination destination) {
+        String message = String.valueOf(failure.getMessage());
+        return switch (failure.reason()) {
+            case NOT_RETAINED ->
+                new CommandException(
+                        ExitCode.NOT_RETAINED,
+                        message + "\n'dsfm replay --results' can regenerate the missing results from a node's data."
+                                + "\nTo go on without them, " + destination.adviceAfterGap() + "."
+                                + "\nTo prevent this, raise stream.disk-results and stream.disk-bytes.");
+            case OTHER_HISTORY ->
+                new CommandException(
+                        ExitCode.OTHER_HISTORY,
+                        message
+                                + "\nCheck with 'dsfm status' that these are the right nodes, and that none has diverged."
+                                + "\nIf the group was restored, " + destination.adviceAfterRestore() + ".");
+            case NOT_PERMITTED -> new CommandException(ExitCode.NOT_PERMITTED, message);
+            case INVALID -> new CommandException(ExitCode.USAGE, message, failure);
+            case SINK -> new CommandException(ExitCode.FAILED, message);
+        };
+    }
+
+    private static final class FromConverter implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String value) {
+            if (!value.matches("first|[1-9][0-9]{0,17}")) {
+                throw new TypeConversionException("found '" + value + "'; accepted: a sequence from 1, or 'first'");
+            }
+            return value.equals("first") ? StreamOptions.OLDEST : Long.parseLong(value);
+        }
+    }
+
+    private static final class AddressConverter implements ITypeConverter<HostPort> {
+        @Override
+        public HostPort convert(String value) {
+            try {
+                return HostPort.parse(value.strip());
+            } catch (IllegalArgumentException e) {
+                throw new TypeConversionException(e.getMessage());
+            }
+        }
+    }
+}

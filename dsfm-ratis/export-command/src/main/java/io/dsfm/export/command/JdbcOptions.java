@@ -1,0 +1,127 @@
+package io.dsfm.export.command;
+
+import io.dsfm.export.Sink;
+import io.dsfm.export.jdbc.JdbcSink;
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.jar.ApplicationClassPath;
+import java.sql.Driver;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.ServiceConfigurationError;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the JDBC sink. No message repeats the URL, which may hold a secret in a form that is not recognized. */
+final class JdbcOptions implements Destination {
+
+    private static final String DEFAULT_TABLE = "dsfm_events";
+    private static final String POSTGRESQL = "jdbc:postgresql:";
+    private static final String EXAMPLE = "jdbc:postgresql://HOST:5432/DATABASE";
+
+    /** A parameter such as {@code password} or {@code sslpassword}, {@code //user:secret@}, or {@code :user/secret@}. */
+    private static final Pattern SECRET =
+            Pattern.compile("(?i)(password\\d?|passwd|pwd)\\s*(=|%3d)|//[^/?;=@]*:[^?;=]*@|:[^:/@]+/[^/@]+@");
+
+    @Option(names = "--jdbc", paramLabel = "URL", description = "Export to this database, such as " + EXAMPLE + ".")
+    private @Nullable String url;
+
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "With --jdbc: the table, which is created if it is missing (default: " + DEFAULT_TABLE + ").")
+    private @Nullable String table;
+
+    /** Keeps the driver's log level, since the JDK holds loggers only weakly. */
+    private @Nullable Logger driverLog;
+
+    @Override
+    public String option() {
+        return "--jdbc URL";
+    }
+
+    @Override
+    public boolean isSelected() {
+        return url != null || table != null;
+    }
+
+    @Override
+    public Sink sink(Shared shared) throws CommandException {
+        if (url == null) {
+            throw new CommandException(ExitCode.USAGE, "--table requires --jdbc URL");
+        }
+        String address = url.strip();
+        if (SECRET.matcher(address).find()) {
+            throw new CommandException(
+                    ExitCode.USAGE,
+                    "--jdbc: the URL contains a password, which other users of this machine can see; accepted: "
+                            + Password.SOURCES);
+        }
+        // The driver logs a malformed URL, and at finer levels the authentication messages.
+        driverLog = Logger.getLogger("org.postgresql");
+        driverLog.setLevel(Level.SEVERE);
+        Driver driver = driver(address);
+        Properties properties = properties(address, shared);
+        return JdbcSink.builder(() -> driver.connect(address, properties))
+                .name(shared.name())
+                .redact(Objects.requireNonNullElse(shared.password(), ""))
+                .events(table(), shared.format());
+    }
+
+    private static Driver driver(String address) throws CommandException {
+        try {
+            for (Driver driver : ApplicationClassPath.ofProcess().services(Driver.class)) {
+                if (driver.acceptsURL(address)) {
+                    return driver;
+                }
+            }
+        } catch (SQLException | ServiceConfigurationError | LinkageError e) {
+            throw new CommandException(ExitCode.USAGE, "--jdbc: a JDBC driver cannot be loaded: " + e, e);
+        }
+        boolean isOtherDatabase = address.matches("jdbc:\\w{1,32}:.*") && !address.startsWith("jdbc:postgres");
+        throw new CommandException(
+                ExitCode.USAGE,
+                isOtherDatabase
+                        ? "--jdbc: no driver accepts this " + address.substring(0, address.indexOf(':', 5))
+                                + " URL; add the driver's jar to DSFM_CLASSPATH"
+                        : "--jdbc: the URL is malformed; accepted: a JDBC URL, such as " + EXAMPLE);
+    }
+
+    /** Returns the credentials, and defaults that the URL may override. */
+    private static Properties properties(String address, Shared shared) {
+        Properties properties = new Properties();
+        if (shared.user() != null) {
+            properties.setProperty("user", shared.user());
+        }
+        if (shared.password() != null) {
+            properties.setProperty("password", shared.password());
+        }
+        if (address.startsWith(POSTGRESQL)) {
+            properties.setProperty("ApplicationName", "dsfm-export");
+            properties.setProperty("reWriteBatchedInserts", "true");
+            properties.setProperty("connectTimeout", "5");
+            properties.setProperty("socketTimeout", "20"); // for the login; the sink times out everything else
+        }
+        return properties;
+    }
+
+    private String table() {
+        return Objects.requireNonNullElse(table, DEFAULT_TABLE);
+    }
+
+    @Override
+    public String adviceAfterGap() {
+        return "stop all exporters, drop the table " + table() + "_position, and start with --from first";
+    }
+
+    @Override
+    public String adviceAfterRestore() {
+        return "export it to a new --table with --from first; or, to keep this table, stop all exporters, delete its rows"
+                + " after the sequence that the group was restored to, drop the table " + table()
+                + "_position, and start with --from set to the next sequence";
+    }
+}

@@ -1,0 +1,125 @@
+package io.dsfm.export;
+
+import io.dsfm.export.ExportStatus.Role;
+import io.dsfm.ratis.stream.StreamResult;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the {@link ExportStatus}, and logs progress and outages at a limited rate.
+ *
+ * <p>Threading: thread-safe.
+ */
+final class Progress {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
+
+    private static final long LOG_MILLIS = 10_000;
+    /** A group that is without a leader for less than this is only failing over. */
+    private static final long OUTAGE_MILLIS = 3_000;
+
+    private final Feed feed;
+    private final LagTracker lag;
+    private Role role = Role.CONNECTING;
+    private long sequence;
+    private long results;
+    private long events;
+    private long errors;
+    private String sinkProblem = "";
+    private String groupProblem = "";
+    private long leaderMillis;
+    private long loggedMillis;
+    private long loggedResults;
+    private boolean isProblemLogged;
+
+    Progress(Feed feed) {
+        this.feed = feed;
+        this.leaderMillis = feed.millis();
+        this.loggedMillis = leaderMillis;
+        this.lag = new LagTracker(leaderMillis);
+    }
+
+    synchronized ExportStatus status() {
+        Duration age = Duration.ofMillis(lag.millis(feed.millis()));
+        return new ExportStatus(role, sequence, lag.results(), age, results, events, errors, problem());
+    }
+
+    synchronized void onRole(Role next) {
+        role = next;
+    }
+
+    synchronized void onGroup(GroupView group) {
+        NodeView newest = group.mostAdvanced();
+        if (newest != null && group.hasLeader()) {
+            leaderMillis = feed.millis();
+            groupProblem = "";
+            lag.onHead(newest.sequence(), leaderMillis);
+        } else if (feed.millis() - leaderMillis >= OUTAGE_MILLIS) {
+            groupProblem = group.nodes().isEmpty()
+                    ? "no node of the group is reachable: " + feed.lastFailure()
+                    : "the group has no leader";
+        }
+    }
+
+    /**
+     * The sink has confirmed its position.
+     *
+     * @param done the position or, before the first result, the sequence before the configured start
+     */
+    synchronized void onPosition(long position, long done) {
+        sequence = position;
+        lag.onPosition(done);
+    }
+
+    synchronized void onWritten(List<StreamResult> batch) {
+        results += batch.size();
+        batch.forEach(result -> events += result.events().size());
+        long logMillis =
+                TimeUnit.NANOSECONDS.toMillis(batch.get(batch.size() - 1).timestampNanos());
+        lag.onWritten(feed.millis() - Math.max(0, feed.epochMillis() - logMillis));
+    }
+
+    synchronized void onSinkError(String problem) {
+        errors++;
+        sinkProblem = problem;
+    }
+
+    synchronized void onSinkWorks() {
+        sinkProblem = "";
+    }
+
+    /** Logs the start and the end of an outage at once, and otherwise at most one line per interval. */
+    void log() {
+        ExportStatus status = status();
+        long nowMillis = feed.millis();
+        boolean hasProblem = !status.problem().isEmpty();
+        boolean isDue = nowMillis - loggedMillis >= LOG_MILLIS;
+        if (hasProblem && (isDue || !isProblemLogged)) {
+            LOG.warn(
+                    "{}; retrying: lagSeconds={}",
+                    status.problem(),
+                    status.lag().toSeconds());
+        } else if (!hasProblem && isProblemLogged) {
+            LOG.info("the sink and the group are available: sequence={}", status.sequence());
+        } else if (isDue && status.results() > loggedResults) {
+            LOG.info(
+                    "exported: sequence={}, events={}, lagResults={}, lagSeconds={}",
+                    status.sequence(),
+                    status.events(),
+                    status.lagResults(),
+                    status.lag().toSeconds());
+            loggedResults = status.results();
+        } else {
+            return;
+        }
+        isProblemLogged = hasProblem;
+        loggedMillis = nowMillis;
+    }
+
+    private String problem() {
+        return sinkProblem.isEmpty() ? groupProblem : sinkProblem;
+    }
+}

@@ -1,0 +1,195 @@
+package io.dsfm.export.jdbc;
+
+import io.dsfm.export.Checkpoint;
+import io.dsfm.export.Position;
+import io.dsfm.export.SinkException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The row that holds an export's checkpoint. Its {@code epoch} is the fence: every transaction starts by updating the row
+ * under that epoch, so it either fails or holds the row's lock until it ends. Epochs are random, so that none is used again
+ * after the row is deleted or the database fails over to an older copy.
+ */
+final class PositionTable {
+
+    private static final List<String> COLUMNS =
+            List.of("name", "epoch", "owner", "revision", "group_id", "sequence", "chain_digest", "last_event");
+    private static final String LOCK_TIMEOUT = "55P03";
+
+    private final Table table;
+    private final Connection connection;
+    private final Dialect dialect;
+    private final String name;
+    private boolean exists;
+    private long epoch;
+
+    /**
+     * The stored values.
+     *
+     * @param lastEvent the sequence of the last exported result with events; 0 for none
+     */
+    record Row(Checkpoint checkpoint, long lastEvent) {
+
+        static final Row NONE = new Row(Checkpoint.NONE, 0);
+    }
+
+    PositionTable(Table table, Dialect dialect, String name) {
+        this.table = table;
+        this.connection = table.connection;
+        this.dialect = dialect;
+        this.name = name;
+    }
+
+    Row read() throws SQLException, SinkException {
+        if (!exists) {
+            Map<String, String> columns = table.columns();
+            if (columns == null) {
+                return Row.NONE;
+            }
+            table.requireColumns(columns, COLUMNS);
+            exists = true;
+        }
+        try (PreparedStatement select = connection.prepareStatement(
+                table.sql(
+                        "SELECT {owner}, {revision}, {group_id}, {sequence}, {chain_digest}, {last_event} FROM {table} WHERE {name} = ?"))) {
+            select.setString(1, name);
+            try (ResultSet row = select.executeQuery()) {
+                return row.next() ? decode(row) : Row.NONE;
+            }
+        } catch (SQLException e) {
+            throw unlessDropped(e);
+        }
+    }
+
+    private Row decode(ResultSet row) throws SQLException, SinkException {
+        String groupId = text(row, 3);
+        String digest = text(row, 5);
+        long sequence = row.getLong(4);
+        if (sequence < 0 || (sequence > 0 && !(groupId + "/" + digest).matches("(\\p{XDigit}{16})?/\\p{XDigit}{16}"))) {
+            throw new SinkException(
+                    SinkException.Kind.PERMANENT,
+                    "the stored position is invalid: table=" + table.name + ", name=" + name
+                            + "; delete its row, and start the export at the first missing sequence");
+        }
+        Position position =
+                sequence == 0 ? null : new Position(groupId, sequence, HexFormat.fromHexDigitsToLong(digest));
+        return new Row(new Checkpoint(position, text(row, 1), row.getLong(2)), row.getLong(6));
+    }
+
+    private static String text(ResultSet row, int column) throws SQLException {
+        String value = row.getString(column);
+        return value == null ? "" : value;
+    }
+
+    /** Creates the table and the row if they are missing. Needs auto-commit. */
+    void create() throws SQLException, SinkException {
+        table.require(
+                "{name} VARCHAR(100) NOT NULL PRIMARY KEY, {epoch} BIGINT NOT NULL, {owner} VARCHAR(100),"
+                        + " {revision} BIGINT NOT NULL, {group_id} VARCHAR(16), {sequence} BIGINT NOT NULL,"
+                        + " {chain_digest} VARCHAR(16), {last_event} BIGINT NOT NULL",
+                COLUMNS);
+        if (!hasRow()) {
+            try (PreparedStatement insert = connection.prepareStatement(
+                    table.sql(
+                            "INSERT INTO {table} ({name}, {epoch}, {revision}, {sequence}, {last_event}) VALUES (?, 0, 0, 0, 0)"))) {
+                insert.setString(1, name);
+                insert.executeUpdate();
+            } catch (SQLException e) {
+                if (!hasRow()) { // otherwise another exporter was faster
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private boolean hasRow() throws SQLException {
+        try (PreparedStatement select =
+                connection.prepareStatement(table.sql("SELECT {epoch} FROM {table} WHERE {name} = ?"))) {
+            select.setString(1, name);
+            try (ResultSet row = select.executeQuery()) {
+                return row.next();
+            }
+        }
+    }
+
+    /** Starts a new epoch in the current transaction, which must be empty, and returns the row. */
+    Row fence() throws SQLException, SinkException {
+        epoch = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        try {
+            setEpoch();
+        } catch (SQLException e) {
+            if (dialect != Dialect.POSTGRESQL || !LOCK_TIMEOUT.equals(e.getSQLState())) {
+                throw unlessDropped(e);
+            }
+            connection.rollback();
+            terminateLockHolder();
+            setEpoch();
+        }
+        return read();
+    }
+
+    private void setEpoch() throws SQLException {
+        if (dialect == Dialect.POSTGRESQL) {
+            table.execute("SET LOCAL lock_timeout = '1s'");
+        }
+        try (PreparedStatement update = connection.prepareStatement(
+                table.sql("UPDATE {table} SET {epoch} = ?, {revision} = {revision} + 1 WHERE {name} = ?"))) {
+            update.setLong(1, epoch);
+            update.setString(2, name);
+            update.executeUpdate();
+        }
+    }
+
+    /**
+     * Ends the session of an exporter that is frozen or cut off within a transaction. PostgreSQL's own timeouts miss one
+     * that stopped while sending a statement. A row's {@code xmax} is the transaction that is updating it.
+     */
+    private void terminateLockHolder() throws SQLException {
+        try (PreparedStatement terminate = connection.prepareStatement(
+                table.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user"
+                        + " AND application_name = current_setting('application_name')"
+                        + " AND backend_xid = (SELECT xmax FROM {table} WHERE {name} = ?)"))) {
+            terminate.setString(1, name);
+            terminate.execute();
+        } catch (SQLException e) {
+            connection.rollback(); // not permitted, so only the session's timeouts can end it
+        }
+    }
+
+    /** Stores the row in the current transaction, unless another exporter has started an epoch. */
+    void update(Row row) throws SQLException, SinkException {
+        Position position = row.checkpoint().position();
+        try (PreparedStatement update = connection.prepareStatement(table.sql(
+                "UPDATE {table} SET {owner} = ?, {revision} = ?, {group_id} = ?, {sequence} = ?, {chain_digest} = ?,"
+                        + " {last_event} = ? WHERE {name} = ? AND {epoch} = ?"))) {
+            update.setString(1, row.checkpoint().owner());
+            update.setLong(2, row.checkpoint().revision());
+            update.setString(3, position == null ? "" : position.groupId());
+            update.setLong(4, position == null ? 0 : position.sequence());
+            update.setString(5, position == null ? "" : HexFormat.of().toHexDigits(position.chainDigest()));
+            update.setLong(6, row.lastEvent());
+            update.setString(7, name);
+            update.setLong(8, epoch);
+            if (update.executeUpdate() == 0) {
+                throw new SinkException(SinkException.Kind.FENCED, "another exporter has started an epoch");
+            }
+        } catch (SQLException e) {
+            throw unlessDropped(e);
+        }
+    }
+
+    /** A dropped table is no reason to stop yet: the next connection finds out whether the export can start over. */
+    private SQLException unlessDropped(SQLException failure) throws SinkException {
+        if (SqlErrors.isMissingTable(failure)) {
+            throw new SinkException(SinkException.Kind.TRANSIENT, "the position was dropped: table=" + table.name);
+        }
+        return failure;
+    }
+}

@@ -1,0 +1,90 @@
+package io.dsfm.export.jdbc;
+
+import io.dsfm.export.SinkException;
+import io.dsfm.export.SinkException.Kind;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.sql.BatchUpdateException;
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLNonTransientException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientException;
+import java.util.Objects;
+import java.util.Set;
+
+/** Tells outages from errors that need an operator. An error of an unknown kind counts as an outage. */
+final class SqlErrors {
+
+    /** Unsupported feature, bad data, constraint, login, no such database or schema, syntax or privilege, limit. */
+    private static final Set<String> PERMANENT_CLASSES = Set.of("0A", "22", "23", "28", "3D", "3F", "42", "54");
+    /** In PostgreSQL, in MySQL and H2, in H2 without any table, and in SQL Server. */
+    private static final Set<String> MISSING_TABLE = Set.of("42P01", "42S02", "42S03", "42S04", "S0002");
+    /** SQLite's busy, locked, I/O error and disk full. */
+    private static final Set<Integer> SQLITE_TRANSIENT = Set.of(5, 6, 10, 13);
+
+    private static final int MESSAGE_CHARS_MAX = 500;
+
+    private SqlErrors() {}
+
+    static boolean isMissingTable(SQLException failure) {
+        return MISSING_TABLE.contains(state(failure))
+                || String.valueOf(failure.getMessage()).contains("no such table");
+    }
+
+    /** Converts an exception. The result has no cause, whose message could contain the password. */
+    static SinkException convert(SQLException thrown, String password) {
+        // A batch's own message repeats the statement, with all of its values.
+        SQLException failure = thrown instanceof BatchUpdateException && thrown.getNextException() != null
+                ? thrown.getNextException()
+                : thrown;
+        String message = String.valueOf(failure.getMessage());
+        if (failure.getCause() instanceof IOException cause) {
+            message += " (" + cause + ")";
+        }
+        message = (password.isEmpty() ? message : message.replace(password, "***")).replaceAll("[\\s\\p{Cntrl}]+", " ");
+        if (message.length() > MESSAGE_CHARS_MAX) {
+            message = message.substring(0, MESSAGE_CHARS_MAX) + "...";
+        }
+        String state = state(failure);
+        message += state.isEmpty() ? "" : " (SQLSTATE " + state + ")";
+        return isPermanent(failure)
+                ? new SinkException(Kind.PERMANENT, "the database refused the export: " + message + advice(state))
+                : new SinkException(Kind.TRANSIENT, message);
+    }
+
+    private static String advice(String state) {
+        if (state.startsWith("28") || state.equals("08004")) {
+            return "; check the user, the password and the server's access rules";
+        }
+        return state.equals("42501")
+                ? "; the user needs SELECT and INSERT on the events, SELECT, INSERT and UPDATE on the position, and CREATE for a missing table"
+                : "";
+    }
+
+    static boolean isPermanent(SQLException failure) {
+        String state = state(failure);
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return true;
+            }
+        }
+        if (failure instanceof SQLTransientException || failure instanceof SQLRecoverableException) {
+            return false;
+        }
+        if (failure.getClass().getName().startsWith("org.sqlite.")) {
+            return !SQLITE_TRANSIENT.contains(failure.getErrorCode());
+        }
+        if (failure.getClass().getName().startsWith("org.postgresql.") && state.startsWith("08")) {
+            // The driver reports a missing password and a bad setting in the URL as failed connections.
+            return state.equals("08004") || String.valueOf(failure.getMessage()).startsWith("Invalid ");
+        }
+        return (state.length() == 5 && PERMANENT_CLASSES.contains(state.substring(0, 2)))
+                || (failure instanceof SQLNonTransientException
+                        && !(failure instanceof SQLNonTransientConnectionException));
+    }
+
+    private static String state(SQLException failure) {
+        return Objects.requireNonNullElse(failure.getSQLState(), "");
+    }
+}

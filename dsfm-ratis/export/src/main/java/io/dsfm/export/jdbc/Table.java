@@ -1,0 +1,121 @@
+package io.dsfm.export.jdbc;
+
+import static java.util.stream.Collectors.joining;
+
+import io.dsfm.export.SinkException;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table on one connection. Names are folded as the database folds unquoted names, and then quoted, so that a reserved
+ * word works too.
+ */
+final class Table {
+
+    /** PostgreSQL would silently truncate a longer name. */
+    static final int NAME_CHARS_MAX = 63;
+
+    private static final Pattern COLUMN = Pattern.compile("\\{(\\w+)}");
+
+    final Connection connection;
+    final String name;
+    private final String quote;
+    private final boolean isUpperCase;
+    private final boolean isLowerCase;
+
+    Table(Connection connection, String name) throws SQLException {
+        this.connection = connection;
+        this.name = name;
+        DatabaseMetaData metadata = connection.getMetaData();
+        this.quote = metadata.getIdentifierQuoteString().strip();
+        this.isUpperCase = metadata.storesUpperCaseIdentifiers();
+        this.isLowerCase = metadata.storesLowerCaseIdentifiers();
+    }
+
+    /** Returns the name if it is {@code table} or {@code schema.table}, and otherwise throws. */
+    static String requireName(String name, int charsMax) {
+        if (!name.matches("([A-Za-z_]\\w{0," + (NAME_CHARS_MAX - 1) + "}\\.)?[A-Za-z_]\\w{0," + (charsMax - 1) + "}")) {
+            throw new IllegalArgumentException("invalid table name: found '" + name
+                    + "'; accepted: TABLE or SCHEMA.TABLE, with up to " + charsMax
+                    + " ASCII letters, digits and underscores, and no leading digit");
+        }
+        return name;
+    }
+
+    /** Replaces {@code {table}} with the table's name, and quotes every other name in braces. */
+    String sql(String template) {
+        return COLUMN.matcher(template)
+                .replaceAll(match -> match.group(1).equals("table")
+                        ? Stream.of(name.split("\\.", -1)).map(this::quoted).collect(joining("."))
+                        : quoted(match.group(1)));
+    }
+
+    private String quoted(String identifier) {
+        String folded = isUpperCase
+                ? identifier.toUpperCase(Locale.ROOT)
+                : isLowerCase ? identifier.toLowerCase(Locale.ROOT) : identifier;
+        return quote + folded + quote;
+    }
+
+    void execute(String template) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql(template));
+        }
+    }
+
+    /** Returns the type of each column by its lower-case name, or null if the table is missing. Needs auto-commit. */
+    @Nullable
+    Map<String, String> columns() throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(sql("SELECT * FROM {table} WHERE 1 = 0"))) {
+            ResultSetMetaData columns = rows.getMetaData();
+            Map<String, String> types = new LinkedHashMap<>();
+            for (int i = 1; i <= columns.getColumnCount(); i++) {
+                types.put(columns.getColumnName(i).toLowerCase(Locale.ROOT), columns.getColumnTypeName(i));
+            }
+            return types;
+        } catch (SQLException e) {
+            if (SqlErrors.isMissingTable(e)) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** Creates the table if it is missing, checks that it has these columns, and returns its {@link #columns}. */
+    Map<String, String> require(String definition, List<String> names) throws SQLException, SinkException {
+        Map<String, String> found = columns();
+        if (found == null) {
+            try {
+                execute("CREATE TABLE {table} (" + definition + ")");
+            } catch (SQLException e) {
+                if (columns() == null) { // otherwise another exporter was faster
+                    throw e;
+                }
+            }
+            found = columns();
+        }
+        return requireColumns(found == null ? Map.of() : found, names);
+    }
+
+    Map<String, String> requireColumns(Map<String, String> found, List<String> names) throws SinkException {
+        if (!found.keySet().containsAll(names)) {
+            throw new SinkException(
+                    SinkException.Kind.PERMANENT,
+                    "the table has other columns: table=" + name + ", found " + found.keySet() + "; accepted: " + names
+                            + "; choose another table, which the exporter creates");
+        }
+        return found;
+    }
+}
