@@ -49,7 +49,11 @@ final class GroupFeed implements Feed {
         stream = position == null
                 ? ResultStream.open(builder.from(options.from() == StreamOptions.NEXT ? 1 : options.from())
                         .build())
-                : ResultStream.open(builder.from(position.sequence() + 1).build(), SocketTransport.INSTANCE, position.chainDigest(), () -> {});
+                : ResultStream.open(
+                        builder.from(position.sequence() + 1).build(),
+                        SocketTransport.INSTANCE,
+                        position.chainDigest(),
+                        () -> {});
     }
 
     @Override
