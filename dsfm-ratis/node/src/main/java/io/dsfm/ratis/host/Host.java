@@ -1,6 +1,7 @@
 package io.dsfm.ratis.host;
 
 import io.dsfm.ratis.core.Output;
+import io.dsfm.ratis.core.RestoreFailure;
 import io.dsfm.ratis.wire.WireProtocol;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Revertible;
@@ -222,7 +223,7 @@ final class Host {
                 problem = "the state machine did not read its whole snapshot";
             }
         } catch (IOException | RuntimeException e) {
-            problem = e.toString();
+            problem = RestoreFailure.describe(e);
         } catch (Error e) { // a problem of this process; an invalid snapshot would fail on every node
             throw new IOException("cannot restore snapshot", e);
         }

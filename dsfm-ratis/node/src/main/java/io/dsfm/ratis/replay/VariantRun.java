@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.RestoreFailure;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
@@ -95,7 +96,7 @@ final class VariantRun implements AutoCloseable {
             throw new ReplayException(
                     Kind.STATE_MACHINE,
                     "variant " + variant() + " failed to restore an intact snapshot: file=" + snapshot.file() + ", "
-                            + e,
+                            + RestoreFailure.describe(e),
                     e);
         }
     }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.RestoreFailure;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
@@ -186,7 +187,8 @@ public final class VersionPair implements AutoCloseable {
         } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError | StackOverflowError e) {
             backoffNanos = Math.min(Math.max(2 * backoffNanos, RETRY_NANOS_MIN), RETRY_NANOS_MAX);
             retryNanos = nanoClock.getAsLong() + backoffNanos;
-            findings.onStalled("cannot restore the state of version " + versions.earlierVersion() + ": " + e);
+            findings.onStalled("cannot restore the state of version " + versions.earlierVersion() + ": "
+                    + RestoreFailure.describe(e));
         } finally {
             if (!isComparing()) {
                 Machines.close(next);

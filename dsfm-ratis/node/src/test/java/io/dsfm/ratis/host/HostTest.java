@@ -76,7 +76,7 @@ final class HostTest {
         Message answer = restore(new IllegalStateException("injected"));
 
         assertThat(answer.type()).isEqualTo(MessageType.FAILED);
-        assertThat(answer.readText()).contains("injected");
+        assertThat(answer.readText()).contains("injected").doesNotContain("IOException");
     }
 
     @Test

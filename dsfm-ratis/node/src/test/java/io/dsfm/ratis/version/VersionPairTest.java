@@ -177,7 +177,8 @@ final class VersionPairTest {
         assertThat(found.getCompared()).isZero();
         assertThat(found.getTrouble())
                 .contains("cannot restore the state of version 1")
-                .contains("injected");
+                .contains("injected")
+                .doesNotContain("IOException");
         assertThat(pair.isComparing()).isFalse();
     }
 
