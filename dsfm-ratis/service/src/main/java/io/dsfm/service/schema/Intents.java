@@ -38,6 +38,9 @@ public final class Intents {
             if (name != null && isCommand(earlier.method(name)) != isCommand(later.method(name))) {
                 return Intent.INTENDED;
             }
+            if (name != null && (earlier.method(name) == null) != (later.method(name) == null)) {
+                return Intent.INTENDED_AND_CONTAINED; // a query that was submitted as an input, and cannot write
+            }
         }
         try {
             SharedFields shared = new SharedFields(earlier, later);
@@ -57,7 +60,7 @@ public final class Intents {
             return false;
         }
         MethodDescriptor method = shared.earlier().method(one.method());
-        if (method == null || !isCommand(method)) {
+        if (method == null) {
             return true; // both rejected the call, with a text that may list their methods
         }
         return one.message().equals(other.message())

@@ -24,14 +24,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Which differences two schemas explain, in an upgrade and in a downgrade. */
 final class IntentsTest {
 
-    private static final Schema ONE =
-            Sketch.of("message R: int64 a 1, R child 3, repeated R all 4", "message T", "rpc Put R R", "timer T");
+    private static final Schema ONE = Sketch.of(
+            "message R: int64 a 1, R child 3, repeated R all 4",
+            "message T",
+            "rpc Put R R",
+            "query Get R R",
+            "timer T");
     private static final Schema TWO = Sketch.of(
             "message R: int64 a 1, int64 added 2, R child 3, repeated R all 4",
             "message T",
             "message New",
             "rpc Put R R",
             "rpc Added R R",
+            "query Get R R",
+            "query Count R R",
             "timer T",
             "timer New");
 
@@ -74,6 +80,20 @@ final class IntentsTest {
                 .isEqualTo(UNINTENDED);
         assertThat(intent("Put", rejected("Put", Code.ABORTED, "a"), rejected("Put", Code.ABORTED, "b")))
                 .isEqualTo(UNINTENDED);
+    }
+
+    @Test
+    void aQueryThatIsSubmittedAsAnInputIsComparedToo() {
+        assertThat(intent("Get", answered("Get", "0801"), answered("Get", "0802")))
+                .isEqualTo(UNINTENDED);
+        assertThat(intent("Get", answered("Get", "0801"), answered("Get", "08011005")))
+                .isEqualTo(INTENDED_AND_CONTAINED);
+    }
+
+    @Test
+    void aQueryThatOnlyOneVersionHasChangesNoState() {
+        assertThat(intent("Count", rejected("Count", Code.UNIMPLEMENTED, "no such method"), answered("Count", "0801")))
+                .isEqualTo(INTENDED_AND_CONTAINED);
     }
 
     @Test
@@ -120,6 +140,10 @@ final class IntentsTest {
                                 new Envelope(parts[0], HexFormat.of().parseHex(parts[1])).encode()))
                         .toList(),
                 List.of());
+    }
+
+    private static Given answered(String method, String response) {
+        return new Given(Reply.ok(method, HexFormat.of().parseHex(response)).encode(), List.of(), List.of());
     }
 
     private static Given rejected(String method, Code code, String message) {

@@ -5,6 +5,7 @@ import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.DescriptorProtos.MethodOptions.IdempotencyLevel;
 import com.google.protobuf.DescriptorProtos.ServiceDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
@@ -22,6 +23,7 @@ import java.util.Locale;
  * message Row: int64 cents 1, repeated Tag tags 2, oneof:kind string name 3, reserved 4, reserved old
  * enum Color: RED 0, reserved 1
  * rpc Put Request Reply
+ * query Get Request Reply
  * table rows long Row
  * timer Expire
  * </pre>
@@ -45,11 +47,16 @@ public final class Sketch {
             } else if (words[0].equals("enum")) {
                 EnumDescriptorProto.Builder type = file.addEnumTypeBuilder().setName(words[1]);
                 members.forEach(member -> addValue(type, member.split(" ", -1)));
-            } else if (words[0].equals("rpc")) {
+            } else if (words[0].equals("rpc") || words[0].equals("query")) {
                 service.addMethodBuilder()
                         .setName(words[1])
                         .setInputType(words[2])
-                        .setOutputType(words[3]);
+                        .setOutputType(words[3])
+                        .getOptionsBuilder()
+                        .setIdempotencyLevel(
+                                words[0].equals("query")
+                                        ? IdempotencyLevel.NO_SIDE_EFFECTS
+                                        : IdempotencyLevel.IDEMPOTENCY_UNKNOWN);
             }
         }
         try {
