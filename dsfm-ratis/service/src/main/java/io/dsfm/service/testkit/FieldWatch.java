@@ -18,7 +18,9 @@ import java.lang.ref.Reference;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.net.URI;
 import java.nio.Buffer;
+import java.time.ZoneId;
 import java.time.temporal.TemporalAccessor;
 import java.time.temporal.TemporalAmount;
 import java.util.ArrayDeque;
@@ -26,15 +28,25 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Currency;
 import java.util.Date;
 import java.util.Deque;
+import java.util.DoubleSummaryStatistics;
 import java.util.IdentityHashMap;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -72,6 +84,38 @@ final class FieldWatch {
             "ch.qos.logback.",
             "org.apache.logging.",
             "org.apache.commons.logging.");
+
+    private static final List<Class<?>> PRINTABLE = List.of(
+            CharSequence.class,
+            Enum.class,
+            Boolean.class,
+            Character.class,
+            BitSet.class,
+            Date.class,
+            TemporalAccessor.class,
+            TemporalAmount.class,
+            ZoneId.class,
+            UUID.class,
+            URI.class,
+            Locale.class,
+            Currency.class,
+            OptionalInt.class,
+            OptionalLong.class,
+            OptionalDouble.class,
+            IntSummaryStatistics.class,
+            LongSummaryStatistics.class,
+            DoubleSummaryStatistics.class,
+            StringJoiner.class,
+            AtomicBoolean.class,
+            AtomicIntegerArray.class,
+            AtomicLongArray.class);
+
+    private static final ClassValue<Boolean> IS_PRINTABLE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return PRINTABLE.stream().anyMatch(printable -> printable.isAssignableFrom(type));
+        }
+    };
 
     private static final ClassValue<List<Field>> INSTANCE_FIELDS = new ClassValue<>() {
         @Override
@@ -168,19 +212,8 @@ final class FieldWatch {
 
     /** Whether the object is one of the JDK's whose text shows all its contents. */
     private static boolean isPrintable(Object value) {
-        String name = value.getClass().getName();
-        return value instanceof CharSequence
-                || value instanceof Enum<?>
-                || value instanceof Boolean
-                || value instanceof Character
-                || value instanceof BitSet
-                || value instanceof Date
-                || (value instanceof Number && name.startsWith("java."))
-                || value instanceof TemporalAccessor
-                || value instanceof TemporalAmount
-                || value instanceof AtomicBoolean
-                || value instanceof AtomicIntegerArray
-                || value instanceof AtomicLongArray;
+        return (value instanceof Number && value.getClass().getName().startsWith("java."))
+                || IS_PRINTABLE.get(value.getClass());
     }
 
     private static long serialized(Random random) {

@@ -197,6 +197,10 @@ public final class ServiceTester implements AutoCloseable {
             throw new IllegalArgumentException("a different application: application=" + next.application()
                     + ", accepted: " + driver.provider().application());
         }
+        if (next.specificationVersion() == driver.provider().specificationVersion()) {
+            throw new IllegalArgumentException(service.getName() + " has the active version's number: version="
+                    + next.specificationVersion() + "; give it another 'version' in @Service");
+        }
         try {
             driver.replace(next);
         } catch (IOException e) {

@@ -142,6 +142,15 @@ class ServiceTesterTest {
     }
 
     @Test
+    void refusesAnUpgradeThatKeepsTheVersionNumberAndSoWouldSkipTheMigration() {
+        try (ServiceTester desk = ServiceTester.of(Desks.Plain.class)) {
+            assertThatIllegalArgumentException()
+                    .isThrownBy(() -> desk.upgrade(Desks.Picky.class))
+                    .withMessageContainingAll("version=1", "@Service");
+        }
+    }
+
+    @Test
     void upgradesInBothDirectionsAndSurvivesARefusal() {
         try (ServiceTester desk = ServiceTester.of(Desks.Plain.class)) {
             Receipt receipt = desk.clientId(7).call("Place", "{}");
