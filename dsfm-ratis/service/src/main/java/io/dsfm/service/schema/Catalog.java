@@ -8,10 +8,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -19,7 +17,7 @@ import java.util.TreeSet;
 
 /**
  * The tables, methods and types of all versions that a group has run. It remembers what a version has removed, because
- * rows still hold that data and old clients still send it.
+ * rows and events still hold that data and old clients still send it.
  *
  * <p>Determinism: the bytes depend only on names, numbers and types, not on comments, options or the Protobuf version.
  *
@@ -35,7 +33,7 @@ public final class Catalog {
     final SortedMap<String, Signature> tables = new TreeMap<>();
     final SortedMap<String, Signature> methods = new TreeMap<>();
     final SortedSet<String> timers = new TreeSet<>();
-    /** The fields by number, for each message that a table, method or timer has used. */
+    /** The fields by number, for each message that a table, method or timer has used, or that may have been an event. */
     final SortedMap<String, SortedMap<Integer, FieldRecord>> messages = new TreeMap<>();
     /** The sorted names by number, for each enum that those messages have used. */
     final SortedMap<String, SortedMap<Integer, List<String>>> enums = new TreeMap<>();
@@ -66,27 +64,11 @@ public final class Catalog {
         return catalog;
     }
 
-    /** Forgets a table whose rows are gone, and the types that only this table used. */
+    /** Forgets a table whose rows are gone. Its row type stays, because a handler may have emitted rows as events. */
     public Catalog withoutTable(String name) {
         Catalog catalog = copy();
         catalog.tables.remove(name);
-        Set<String> used = new HashSet<>();
-        catalog.tables.values().forEach(table -> addUsed(table.to(), used));
-        for (Signature method : methods.values()) {
-            addUsed(method.from(), used);
-            addUsed(method.to(), used);
-        }
-        timers.forEach(timer -> addUsed(timer, used));
-        catalog.messages.keySet().retainAll(used);
-        catalog.enums.keySet().retainAll(used);
         return catalog;
-    }
-
-    private void addUsed(String type, Set<String> used) {
-        SortedMap<Integer, FieldRecord> fields = messages.get(type);
-        if (used.add(type) && fields != null) {
-            fields.values().forEach(field -> addUsed(field.typeName(), used));
-        }
     }
 
     private Catalog copy() {

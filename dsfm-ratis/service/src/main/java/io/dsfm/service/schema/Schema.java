@@ -17,9 +17,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,11 +46,15 @@ public final class Schema {
         this.service = service;
         this.tables = List.copyOf(tables);
         this.timers = List.copyOf(timers);
+        this.files = ProtoFiles.withImports(roots());
+        this.messages = Collections.unmodifiableMap(ProtoFiles.messages(files));
+    }
+
+    private List<FileDescriptor> roots() {
         List<FileDescriptor> roots = new ArrayList<>(List.of(service.getFile()));
         tables.forEach(table -> roots.add(table.row().getFile()));
         timers.forEach(timer -> roots.add(timer.getFile()));
-        this.files = ProtoFiles.withImports(roots);
-        this.messages = Collections.unmodifiableMap(ProtoFiles.messages(files));
+        return roots;
     }
 
     /** Describes a build. */
@@ -79,6 +85,32 @@ public final class Schema {
     /** The message types in the files of the service, its rows and its timers, and in their imports, by name. */
     public Collection<Descriptor> messages() {
         return messages.values();
+    }
+
+    /**
+     * The {@link #messages} without those of imports that declare custom options. Such a library's types describe the
+     * schema rather than data, and their changes must not block an upgrade.
+     */
+    List<Descriptor> possibleEvents() {
+        Set<String> names = new HashSet<>();
+        roots().forEach(root -> addDataFiles(root, names));
+        return messages.values().stream()
+                .filter(type -> names.contains(type.getFile().getName()))
+                .toList();
+    }
+
+    private static void addDataFiles(FileDescriptor file, Set<String> names) {
+        if (names.add(file.getName())) {
+            file.getDependencies().stream()
+                    .filter(imported -> !declaresOptions(imported))
+                    .forEach(imported -> addDataFiles(imported, names));
+        }
+    }
+
+    private static boolean declaresOptions(FileDescriptor file) {
+        return file.getExtensions().stream()
+                .anyMatch(
+                        extension -> extension.getContainingType().getFullName().startsWith("google.protobuf."));
     }
 
     /** Returns the type with this name among {@link #messages}, or null. */

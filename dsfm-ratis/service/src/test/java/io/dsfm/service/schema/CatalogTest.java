@@ -3,6 +3,10 @@ package io.dsfm.service.schema;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.DescriptorProtos;
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.TextFormat;
 import io.dsfm.service.fixture.Shapes;
 import io.dsfm.service.fixture.Shapes2;
 import io.dsfm.service.fixture.Shapes2023;
@@ -97,14 +101,34 @@ final class CatalogTest {
     }
 
     @Test
-    void unusedTypesAndDroppedTablesPromiseNothing() throws IOException {
-        Catalog catalog =
-                Catalog.of(Sketch.of("message Row: int64 a 1", "message X: int64 a 1", "table rows long Row"));
-        Schema next = Sketch.of("message Row: X a 1", "message X: bool b 1", "table rows string Row");
+    void checksTypesThatOnlyEventsUseEvenAfterAVersionWithoutThem() throws IOException {
+        Catalog catalog = Catalog.of(Sketch.of("message Paid: int64 cents 1, Kind kind 2", "enum Kind: CARD 0"))
+                .evolve(Sketch.of());
 
-        assertThat(catalog.withoutTable("rows").evolve(next).encode())
-                .isEqualTo(Catalog.of(next).encode());
-        assertThatThrownBy(() -> catalog.withoutTable("other").evolve(next)).isInstanceOf(IOException.class);
+        catalog.evolve(Sketch.of("message Paid: int64 cents 1, string note 3"));
+        assertThatThrownBy(() ->
+                        catalog.evolve(Sketch.of("message Paid: int64 account 1, Kind kind 2", "enum Kind: CASH 0")))
+                .hasMessageContainingAll("field number 1 of Paid is reused", "number 0 of enum Kind is reused");
+    }
+
+    @Test
+    void checksImportedFilesUnlessTheyOnlyServeCustomOptions() throws Exception {
+        Catalog catalog = Catalog.of(importing("old"));
+
+        assertThatThrownBy(() -> catalog.evolve(importing("new")))
+                .hasMessageContainingAll("of Event is reused", "of Event.Nested is reused", "of Own is reused")
+                .hasMessageNotContainingAny("Rule", "Annotation");
+    }
+
+    @Test
+    void aDroppedTableFreesItsNameButNotItsRowTypeWhichEventsMayHave() throws IOException {
+        Catalog catalog = Catalog.of(row("int64 a 1"));
+        Schema next = Sketch.of("message Other: bool b 1", "table rows string Other");
+
+        catalog.withoutTable("rows").evolve(next);
+        assertThatThrownBy(() -> catalog.withoutTable("other").evolve(next)).hasMessageContaining("table rows");
+        assertThatThrownBy(() -> catalog.withoutTable("rows").evolve(row("bool b 1")))
+                .hasMessageContaining("field number 1 of Row is reused");
     }
 
     @Test
@@ -123,6 +147,33 @@ final class CatalogTest {
 
     private static Schema row(String fields) {
         return Sketch.of("message Row: " + fields, "table rows long Row");
+    }
+
+    /** A service that imports a file of events and a library of options. Each message has one field with this name. */
+    private static Schema importing(String field) throws Exception {
+        String fields = "field {name: '" + field + "' number: 1 type: TYPE_INT64}";
+        String option = " extension {name: 'option' extendee: '.google.protobuf.FieldOptions' type: TYPE_BOOL number: ";
+        FileDescriptor descriptors = DescriptorProtos.getDescriptor();
+        FileDescriptor rules = file("name: 'rules' message_type {name: 'Rule' " + fields + "}");
+        FileDescriptor options = file(
+                "name: 'options' package: 'library' message_type {name: 'Annotation' " + fields + "}" + option
+                        + "5000}",
+                descriptors,
+                rules);
+        FileDescriptor events = file("name: 'events' message_type {name: 'Event' " + fields
+                + " nested_type {name: 'Nested' " + fields + "}}");
+        FileDescriptor service = file(
+                "name: 'service' service {name: 'S'} message_type {name: 'Own' " + fields + "}" + option + "5001}",
+                descriptors,
+                options,
+                events);
+        return Schema.of(service.getServices().get(0), List.of(), List.of());
+    }
+
+    private static FileDescriptor file(String text, FileDescriptor... imports) throws Exception {
+        FileDescriptorProto.Builder file = TextFormat.parse(text, FileDescriptorProto.class).toBuilder();
+        Arrays.stream(imports).map(FileDescriptor::getName).forEach(file::addDependency);
+        return FileDescriptor.buildFrom(file.build(), imports);
     }
 
     private static Schema colors(String values) {
