@@ -20,6 +20,7 @@
     <modules>
         <module>client</module>
         <module>node</module>
+        <module>api-port</module>
         <module>cli</module>
     </modules>
 

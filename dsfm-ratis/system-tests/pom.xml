@@ -51,6 +51,19 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-api-port</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
             <artifactId>dsfm-demo</artifactId>
             <scope>test</scope>
         </dependency>

@@ -6,19 +6,32 @@ import static io.dsfm.system.Workspace.older;
 import static io.dsfm.system.Workspace.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.grpc.stub.BlockingClientCall;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The published client, node and command line work inside a program that has other versions of their libraries. */
+/** The published client, node, API port and command line work inside a program that has other versions of their libraries. */
 final class ShadedJarsIT {
 
     private static final String ON_MODULE_PATH = """
@@ -95,11 +108,35 @@ final class ShadedJarsIT {
             }
             """;
 
+    /** Serves the ledger until its standard input ends, and then exits only if no thread is left. */
+    private static final String WITH_API_PORT = """
+            import io.dsfm.ratis.embedded.EmbeddedNode;
+
+            public final class Program {
+                public static void main(String[] arguments) throws Exception {
+                    try (EmbeddedNode node = EmbeddedNode.builder()
+                            .group("ledger")
+                            .dataDirectory(java.nio.file.Path.of("data"))
+                            .member("n1", arguments[0], arguments[1])
+                            .set("api.address", arguments[2])
+                            .set("application", "ledger")
+                            .set("variants[0].variant", "heap")
+                            .set("variants[0].jar", arguments[3])
+                            .start()) {
+                        node.awaitReady(java.time.Duration.ofMinutes(2));
+                        System.out.println("ready: " + node.status());
+                        System.in.read();
+                    }
+                }
+            }
+            """;
+
     private Workspace workspace;
     private Path api;
     private Path client;
     private Path node;
     private Path cli;
+    private Path port;
 
     @BeforeEach
     void findJars(@TempDir Path directory) throws IOException {
@@ -108,6 +145,7 @@ final class ShadedJarsIT {
         client = shaded("client");
         node = shaded("node");
         cli = shaded("cli");
+        port = shaded("api-port");
     }
 
     private static Path shaded(String module) throws IOException {
@@ -118,7 +156,7 @@ final class ShadedJarsIT {
     @Test
     void holdEveryClassOnceAndUnderDsfmsName() throws IOException {
         List<String> classes = new ArrayList<>();
-        for (Path jar : List.of(client, node, cli)) {
+        for (Path jar : List.of(client, node, port, cli)) {
             List<String> entries = entries(jar);
             assertThat(entries).contains("META-INF/LICENSE", "META-INF/THIRD-PARTY.txt");
             assertThat(entries.stream().filter(name -> name.matches("META-INF/(services|native)/.+")))
@@ -130,6 +168,9 @@ final class ShadedJarsIT {
         }
         assertThat(classes.stream().filter(name -> !name.matches("(io/dsfm/|dsfm-).*")))
                 .isEmpty();
+        assertThat(classes)
+                .as("a program has its own copy")
+                .noneMatch(name -> name.matches("io/dsfm/(service|ratis/api/v1)/.*"));
         assertThat(classes.stream().distinct().count()).isEqualTo(classes.size());
     }
 
@@ -149,6 +190,7 @@ final class ShadedJarsIT {
                         "-cp",
                         path(api, client),
                         node.toString(),
+                        port.toString(),
                         cli.toString());
 
         assertThat(missing.toString().lines().filter(line -> line.startsWith(" ") && !line.contains("org.jspecify")))
@@ -178,6 +220,62 @@ final class ShadedJarsIT {
         assertThat(project.resolve("pom.xml")).content().contains("<artifactId>dsfm-client<");
         for (String artifact : List.of("service", "service-disk", "client", "shaded-parent", "parent")) {
             assertThat(project.resolve("repository/io/dsfm/dsfm-" + artifact)).isNotEmptyDirectory();
+        }
+    }
+
+    @Test
+    void anEmbeddedNodeServesItsServiceOverJsonAndGrpc() throws Exception {
+        Path ledger = new LedgerJars(workspace.directory().resolve("ledger")).first();
+        String dsfm = path(api, client, node, port);
+        Path classes = workspace.compile("-cp", dsfm, workspace.write("Program.java", WITH_API_PORT));
+        String address = "127.0.0.1:" + freePort();
+
+        try (Workspace.Program program = workspace.start(
+                Map.of(),
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                path(older("protobuf-java"), classes) + ":" + dsfm,
+                "Program",
+                "127.0.0.1:" + freePort(),
+                "127.0.0.1:" + freePort(),
+                address,
+                ledger.toString())) {
+            program.await("ready: leader; API port at " + address, 1);
+
+            HttpRequest open = HttpRequest.newBuilder(URI.create("http://" + address + "/ledger.Ledger/Open"))
+                    .header("content-type", "application/json")
+                    .header("idempotency-key", "first")
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"id\": 1, \"cents\": 1234}"))
+                    .build();
+            assertThat(HttpClient.newHttpClient()
+                            .send(open, HttpResponse.BodyHandlers.ofString())
+                            .body())
+                    .containsPattern("\"cents\": ?\"?1234");
+            assertThat(reflect(address, "ledger.Ledger")).contains("TransferRequest");
+            assertThat(reflect(address, "grpc.health.v1.Health"))
+                    .as("relocation leaves descriptors alone")
+                    .contains("io.grpc.health.v1")
+                    .doesNotContain("shaded");
+
+            program.process().getOutputStream().close();
+            assertThat(program.finish()).doesNotContain("Exception", "Error");
+        }
+    }
+
+    /** Returns the descriptors of a service as text, by gRPC's server reflection. */
+    private static String reflect(String address, String service) throws Exception {
+        ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+                .build();
+        try {
+            BlockingClientCall<ServerReflectionRequest, ServerReflectionResponse> call =
+                    ServerReflectionGrpc.newBlockingV2Stub(channel).serverReflectionInfo();
+            call.write(ServerReflectionRequest.newBuilder()
+                    .setFileContainingSymbol(service)
+                    .build());
+            return call.read(1, TimeUnit.MINUTES).toString();
+        } finally {
+            channel.shutdownNow();
         }
     }
 
