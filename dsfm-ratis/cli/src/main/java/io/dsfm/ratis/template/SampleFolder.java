@@ -74,9 +74,9 @@ public record SampleFolder(Sample sample, String application, String packageName
         }
         List<String> variants = sample.variants();
         String node = fill(OwnArtifacts.text("common/node.yaml"), versions);
-        files.put("n1.yaml", node(node, "n1", String.join(", ", variants)));
-        files.put("n2.yaml", node(node, "n2", variants.get(variants.size() - 1)));
-        files.put("n3.yaml", node(node, "n3", variants.get(0)));
+        files.put("n1.yaml", node(node, 1, String.join(", ", variants)));
+        files.put("n2.yaml", node(node, 2, variants.get(variants.size() - 1)));
+        files.put("n3.yaml", node(node, 3, variants.get(0)));
         String sourcePath = sample.packageName().replace('.', '/');
         for (String path :
                 OwnArtifacts.text(sample.folder() + "/" + INDEX).lines().toList()) {
@@ -96,8 +96,11 @@ public record SampleFolder(Sample sample, String application, String packageName
         return versions;
     }
 
-    private static String node(String text, String node, String variants) {
-        return text.replace("@node@", node).replace("@variants@", variants);
+    private String node(String text, int number, String variants) {
+        String api = sample.isService() ? "api: {address: '127.0.0.1:610" + number + "'} # gRPC and JSON\n" : "";
+        return text.replace("@node@", "n" + number)
+                .replace("@variants@", variants)
+                .replace("@api@", api);
     }
 
     private String fill(String text, Properties versions) {
@@ -105,7 +108,7 @@ public record SampleFolder(Sample sample, String application, String packageName
                 .replace("@package@", packageName)
                 .replace("@proto-package@", packageName.replaceAll("[^A-Za-z0-9_.]", "_"))
                 .replace("@client@", ProjectRepository.client())
-                .replace("@differing-keys@", sample.variants().size() > 1 ? "`node`, `variants`" : "`node`")
+                .replace("@differing-keys@", sample.isService() ? "`node`, `api`" : "`node`, `variants`")
                 .replace("@home@", home)
                 .replace("@quoted-home@", quoted(home))
                 .replace("@input@", sample.input())

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.ratis.cli.Tutorial.Command;
 import io.dsfm.ratis.template.Sample;
@@ -44,6 +45,14 @@ final class FirstStateMachineIT {
     private static final String AWAIT_SHADOWS =
             "for i in {1..30}; do ./dsfm activate --dry-run 2 >/dev/null 2>&1 && break; sleep 1; done";
 
+    /** A node's API port serves the methods of the version that is active. A follower activates it a moment later. */
+    private static final String CALL_NEW_METHOD = """
+            for i in {1..60}; do
+                curl -sf http://127.0.0.1:6103/com.example.ledger.Ledger/Withdraw \\
+                    -H 'content-type: application/json' -H 'idempotency-key: new' -d '{"id": 2, "cents": 50}' && break
+                sleep 1
+            done""";
+
     @TempDir
     private Path directory;
 
@@ -74,6 +83,24 @@ final class FirstStateMachineIT {
 
         assertThat(files(Sample.LEDGER).get("src/main/java/com/example/ledger/Ledger.java"))
                 .contains(listing.split(" +\\.\\.\\.\n", -1));
+    }
+
+    /** So the READMEs' call is the one that {@link #tutorialPrintsWhatItSays} runs. */
+    @Test
+    void readmesShowTheTutorialsCurlCall() throws Exception {
+        String call = Tutorial.read(TUTORIAL).commands().stream()
+                .map(Command::line)
+                .filter(line -> line.startsWith("pay() "))
+                .map(line -> line.substring(line.indexOf("curl"), line.lastIndexOf(';')))
+                .findFirst()
+                .orElseThrow()
+                .replace("$1", "http://127.0.0.1:6101");
+
+        for (String readme : List.of(
+                Files.readString(Path.of("../../README.md")),
+                files(Sample.LEDGER).get("README.md"))) {
+            assertThat(readme.replace("\\\n", "")).containsIgnoringWhitespaces(call);
+        }
     }
 
     @ParameterizedTest
@@ -113,6 +140,7 @@ final class FirstStateMachineIT {
     @Test
     @Timeout(540)
     void tutorialPrintsWhatItSays() throws Exception {
+        assumeTrue(Programs.find("curl").isPresent(), "no curl on the PATH; .ci/run installs it");
         run(Terminal.withMaven(directory), TUTORIAL);
 
         assertThat(directory.resolve("ledger/target/surefire-reports/com.example.ledger.LedgerTest.txt"))
@@ -147,6 +175,9 @@ final class FirstStateMachineIT {
                 commands.add(new Command(AWAIT_SHADOWS, List.of()));
             }
             commands.add(command);
+            if (command.line().startsWith("./dsfm submit Withdraw")) {
+                commands.add(new Command(CALL_NEW_METHOD, List.of("...200...")));
+            }
         }
 
         try (terminal) {

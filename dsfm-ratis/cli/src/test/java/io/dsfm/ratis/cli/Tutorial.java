@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 /**
  * The blocks of a document: sources, each under a line that ends with the file's path in backquotes and a colon; and
- * sessions on a terminal, where lines that start with {@code $} are commands and those below are what they print. A source
+ * sessions on a terminal, where lines that start with {@code $} are commands and those below are what they print. A
+ * backslash continues a line. A source
  * under a line that starts with "Add" or "Append" is an edit for the reader to make, and becomes a command.
  *
  * @param sources in order
@@ -92,7 +93,7 @@ record Tutorial(List<Source> sources, List<Command> commands) {
     }
 
     private static void addCommands(String session, List<Command> commands) {
-        for (String line : session.lines().toList()) {
+        for (String line : session.replace("\\\n", "").lines().toList()) {
             if (line.startsWith("$ ")) {
                 commands.add(new Command(line.substring(2), new ArrayList<>()));
             } else {

@@ -8,3 +8,4 @@ members:
   - {node: n1, raft-address: '127.0.0.1:7101', client-address: '127.0.0.1:8101', http-address: '127.0.0.1:9101'}
   - {node: n2, raft-address: '127.0.0.1:7102', client-address: '127.0.0.1:8102', http-address: '127.0.0.1:9102'}
   - {node: n3, raft-address: '127.0.0.1:7103', client-address: '127.0.0.1:8103', http-address: '127.0.0.1:9103'}
+@api@
