@@ -32,6 +32,7 @@ public final class Replica implements AutoCloseable {
     private final SessionTable sessions;
     private final Output output;
     private final ReplicaCursor cursor = new ReplicaCursor(this::version);
+    private final InputExecutor inputs;
     private Settings settings = Settings.INITIAL;
     private StateDigests digests = StateDigests.ALL;
 
@@ -68,6 +69,7 @@ public final class Replica implements AutoCloseable {
         this.timers = new TimerTable(undo);
         this.sessions = sessions == null ? new SessionTable(undo) : sessions;
         this.output = new Output(outputBytesMax, timers);
+        this.inputs = new InputExecutor(slot, cursor, this.sessions, timers, output, this::settings, this::dueDigest);
     }
 
     /** Sets {@link InputContext#isReplay} for the entries that follow. It is true until a serving instance clears it. */
@@ -127,18 +129,18 @@ public final class Replica implements AutoCloseable {
             int at = offset++;
             PipelinedMachine pipelined = slot.pipelined();
             if (pipelined != null && at >= announcedEnd) {
-                announcedEnd = announce(pipelined, batch, at, throughSequence);
+                announcedEnd = inputs.announce(pipelined, batch, at, throughSequence);
             }
             if (input instanceof Input.Submit submit) {
-                outcomes.accept(submit(submit, batch.bytes(), bytes));
+                outcomes.accept(inputs.submit(submit, batch.bytes(), bytes));
             } else if (input instanceof Input.OpenSession open) {
-                outcomes.accept(open(open));
+                outcomes.accept(inputs.open(open));
             } else if (input instanceof Input.KeepAlive keepAlive) {
-                keepAlive(keepAlive);
+                inputs.keepAlive(keepAlive);
             } else if (input instanceof Input.CloseSession close) {
-                close(close);
+                inputs.close(close);
             } else if (input instanceof Input.FireTimers fire) {
-                fireTimers((int) Math.min(fire.limit(), throughSequence - cursor.sequence()), outcomes);
+                inputs.fireTimers((int) Math.min(fire.limit(), throughSequence - cursor.sequence()), outcomes);
             } else if (input instanceof Input.ChangeSettings change) {
                 settings = change.settings();
             } else if (input instanceof Input.Checkpoint checkpoint) {
@@ -150,42 +152,6 @@ public final class Replica implements AutoCloseable {
             }
         }
         return mismatch;
-    }
-
-    /**
-     * Announces the batch's inputs from offset {@code from} up to the next input that could affect later ones.
-     *
-     * @return the offset after the last input examined
-     */
-    private int announce(PipelinedMachine machine, InputBatch batch, int from, long throughSequence) {
-        sessions.beginAnnouncement();
-        long next = cursor.sequence();
-        int offset = from;
-        for (; offset < batch.inputs().size() && next < throughSequence; offset++) {
-            Input input = batch.inputs().get(offset);
-            if (input instanceof Input.Submit submit) {
-                if (sessions.announce(submit) && !submit.skip()) {
-                    next++;
-                    machine.announce(
-                            cursor.index(),
-                            next,
-                            cursor.timestampNanos(),
-                            submit.clientId(),
-                            batch.bytes(),
-                            submit.offset(),
-                            submit.length(),
-                            cursor.isReplay());
-                    if (next % settings.digestInterval() == 0) {
-                        return offset + 1; // a digest may follow
-                    }
-                }
-            } else if (!(input instanceof Input.KeepAlive
-                    || input instanceof Input.Checkpoint
-                    || input instanceof Input.Running && cursor.sequence() > 0 && !slot.isUnsettled())) {
-                break; // may change sessions, settings or the machine, or fire timers
-            }
-        }
-        return Math.max(offset, from + 1);
     }
 
     /**
@@ -244,187 +210,8 @@ public final class Replica implements AutoCloseable {
         return slot.machine().query(ByteBuffer.wrap(query).asReadOnlyBuffer());
     }
 
-    private Outcome submit(Input.Submit submit, byte[] bytes, ByteBuffer view) {
-        Session session = sessions.find(submit.clientId());
-        if (session == null) {
-            return rejected(OutcomeKind.SESSION_EXPIRED, submit, 0);
-        }
-        if (!session.owner.agreesWith(submit.owner())) {
-            return rejected(OutcomeKind.FOREIGN_CLIENT, submit, 0);
-        }
-        if (session.sessionId != submit.sessionId()) {
-            return rejected(OutcomeKind.SESSION_SUPERSEDED, submit, 0);
-        }
-        sessions.touch(session, cursor.timestampNanos(), submit.acknowledgedThrough());
-        if (session.owner.isNone()) {
-            sessions.setOwner(session, submit.owner()); // the session predates client authentication
-        }
-        long number = submit.requestNumber();
-        if (number > session.lastNumber + 1) {
-            return rejected(OutcomeKind.OUT_OF_ORDER, submit, session.lastNumber + 1);
-        }
-        long inputDigest = submit.skip() ? 0 : Digest64.append(Digest64.EMPTY, bytes, submit.offset(), submit.length());
-        if (number <= session.lastNumber) {
-            return repeated(submit, session.responses.find(number), inputDigest);
-        }
-        Response response;
-        if (submit.skip()) {
-            response = new Response(number, cursor.index(), 0, cursor.timestampNanos(), 0, 0, new byte[0]);
-        } else {
-            cursor.nextInput(submit.clientId());
-            output.begin(true);
-            byte[] encoded = slot.execute(cursor, view.slice(submit.offset(), submit.length()), output);
-            long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
-            response = new Response(
-                    number,
-                    cursor.index(),
-                    cursor.sequence(),
-                    cursor.timestampNanos(),
-                    inputDigest,
-                    outputDigest,
-                    encoded);
-        }
-        sessions.record(session, response, settings);
-        OutcomeKind kind = submit.skip() ? OutcomeKind.SKIPPED : OutcomeKind.EXECUTED;
-        return responded(kind, submit, response);
-    }
-
-    private Outcome repeated(Input.Submit submit, @Nullable Response response, long inputDigest) {
-        if (response == null) {
-            return rejected(OutcomeKind.ANSWER_FORGOTTEN, submit, 0);
-        }
-        if (response.isSkipped()) {
-            return responded(OutcomeKind.SKIPPED, submit, response);
-        }
-        if (!submit.skip() && response.inputDigest() != inputDigest) {
-            return rejected(OutcomeKind.NUMBER_REUSED, submit, 0);
-        }
-        return responded(OutcomeKind.REPEATED, submit, response);
-    }
-
-    private Outcome open(Input.OpenSession open) {
-        if (!sessions.isOpenTo(open.clientId(), open.owner())) {
-            return ofOpening(OutcomeKind.FOREIGN_CLIENT, open, 0, 0, 0);
-        }
-        Session session = sessions.open(open, cursor.timestampNanos(), settings.sessionsMax());
-        return session == null
-                ? ofOpening(OutcomeKind.SESSIONS_FULL, open, 0, 0, settings.sessionsMax())
-                : ofOpening(OutcomeKind.SESSION_OPENED, open, session.sessionId, session.lastNumber, 0);
-    }
-
-    private Outcome ofOpening(OutcomeKind kind, Input.OpenSession open, long sessionId, long number, long detail) {
-        return outcome(
-                kind,
-                open.clientId(),
-                sessionId,
-                number,
-                detail,
-                open.correlationId(),
-                null,
-                ReleaseLevel.LOCAL,
-                open.owner());
-    }
-
-    private void keepAlive(Input.KeepAlive keepAlive) {
-        Session session = sessions.find(keepAlive.clientId(), keepAlive.sessionId(), keepAlive.owner());
-        if (session != null) {
-            sessions.touch(session, cursor.timestampNanos(), 0);
-        }
-    }
-
-    private void close(Input.CloseSession close) {
-        Session session = sessions.find(close.clientId(), close.sessionId(), close.owner());
-        if (session != null) {
-            sessions.close(session, cursor.timestampNanos(), settings.sessionsMax());
-        }
-    }
-
-    private void fireTimers(int limit, Consumer<Outcome> outcomes) {
-        for (int fired = 0; fired < limit; fired++) {
-            TimerTable.Timer timer = timers.pollDue(cursor.timestampNanos());
-            if (timer == null) {
-                return;
-            }
-            cursor.nextInput(InputContext.NO_CLIENT);
-            output.begin(false);
-            byte[] encoded = slot.onTimer(cursor, timer, output);
-            long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
-            Response response = new Response(
-                    timer.timerId(),
-                    cursor.index(),
-                    cursor.sequence(),
-                    cursor.timestampNanos(),
-                    0,
-                    outputDigest,
-                    encoded);
-            outcomes.accept(outcome(
-                    OutcomeKind.TIMER_FIRED,
-                    InputContext.NO_CLIENT,
-                    0,
-                    timer.timerId(),
-                    0,
-                    0,
-                    response,
-                    ReleaseLevel.LOCAL,
-                    Owner.NONE));
-        }
-    }
-
-    private Outcome responded(OutcomeKind kind, Input.Submit submit, Response response) {
-        return outcome(
-                kind,
-                submit.clientId(),
-                submit.sessionId(),
-                submit.requestNumber(),
-                0,
-                0,
-                response,
-                submit.level(),
-                submit.owner());
-    }
-
-    private Outcome rejected(OutcomeKind kind, Input.Submit submit, long detail) {
-        return outcome(
-                kind,
-                submit.clientId(),
-                submit.sessionId(),
-                submit.requestNumber(),
-                detail,
-                0,
-                null,
-                submit.level(),
-                submit.owner());
-    }
-
-    private Outcome outcome(
-            OutcomeKind kind,
-            long clientId,
-            long sessionId,
-            long number,
-            long detail,
-            long correlationId,
-            @Nullable Response response,
-            ReleaseLevel level,
-            Owner owner) {
-        boolean isNew = kind == OutcomeKind.EXECUTED || kind == OutcomeKind.TIMER_FIRED;
-        boolean isStateDue =
-                isNew && cursor.sequence() % settings.digestInterval() == 0 && digests.isDue(cursor.sequence());
-        return new Outcome(
-                kind,
-                cursor.nextOutcome(),
-                cursor.term(),
-                cursor.index(),
-                clientId,
-                sessionId,
-                number,
-                detail,
-                correlationId,
-                response,
-                cursor.chain.last(),
-                isStateDue ? digest() : 0,
-                level,
-                owner,
-                isNew && output.failure() != null);
+    private long dueDigest() {
+        return cursor.sequence() % settings.digestInterval() == 0 && digests.isDue(cursor.sequence()) ? digest() : 0;
     }
 
     /** Returns the cause of the {@linkplain Outcome#isFallback fallback} that {@link #execute} is delivering. */
