@@ -239,6 +239,7 @@ final class ClientAgent implements NodeLink.Listener {
             return;
         }
         session.onMaxInput(link.welcome().getMaxInputBytes());
+        session.onSupportsKeys(link.welcome().getSupportsKeys());
         session.onMaySubmit(!link.welcome().getMayNotSubmit());
         if (link != leader) {
             NodeLink before = source;

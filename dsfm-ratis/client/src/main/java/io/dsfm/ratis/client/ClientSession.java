@@ -4,7 +4,9 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.dsfm.ratis.proto.MissingRight;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Outcome;
+import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.proto.Settlement;
 import io.dsfm.ratis.proto.Submit;
@@ -27,6 +29,8 @@ final class ClientSession {
     private static final int BATCH_REQUESTS = 1_024;
     private static final int BATCH_BYTES = 64 << 10;
     private static final int REQUEST_OVERHEAD_BYTES = 48;
+    private static final String NO_KEYS =
+            "the leader runs an earlier version of dsfm that does not support idempotency keys: upgrade it first";
 
     /** What the client must do after a refusal. */
     enum Verdict {
@@ -54,6 +58,8 @@ final class ClientSession {
     private @Nullable SessionLoss loss;
     /** Whether to open the session before any request needs it. */
     private boolean isEager = true;
+    /** Whether the leader understands idempotency keys. An older one would execute the input and ignore its key. */
+    private boolean supportsKeys;
 
     ClientSession(long clientId, long correlationId, int window, SubmitQueue queue) {
         this.clientId = clientId;
@@ -102,6 +108,10 @@ final class ClientSession {
 
     long earliestDeadlineNanos() {
         return earliestDeadlineNanos;
+    }
+
+    void onSupportsKeys(boolean isSupported) {
+        supportsKeys = isSupported;
     }
 
     void onMaxInput(int bytes) {
@@ -167,8 +177,11 @@ final class ClientSession {
                 numbers.add(waiting.remove());
                 continue;
             }
+            if (!supportsKeys && !request.key.isEmpty() && !request.hasFailed()) {
+                fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_KEYS));
+            }
             byte[] input = request.input;
-            int size = REQUEST_OVERHEAD_BYTES + (input == null ? 0 : input.length);
+            int size = REQUEST_OVERHEAD_BYTES + (input == null ? 0 : input.length + keyBytes(request));
             if (batch == null) {
                 batch = SubmitBatch.newBuilder();
             } else if (bytes + size > BATCH_BYTES || batch.getRequestsCount() == BATCH_REQUESTS) {
@@ -181,6 +194,11 @@ final class ClientSession {
         return batch == null ? null : batch.build();
     }
 
+    /** Returns an upper bound on the size of the key and its owner in UTF-8. */
+    private static int keyBytes(Request request) {
+        return request.key.length() + 3 * request.caller.length();
+    }
+
     private Submit submit(Request request, byte @Nullable [] input, RequestWindow numbers) {
         Submit.Builder submit = Submit.newBuilder()
                 .setClientId(clientId)
@@ -188,9 +206,14 @@ final class ClientSession {
                 .setRequestNumber(request.requestNumber)
                 .setAcknowledgedThrough(numbers.acknowledgedThrough())
                 .setRelease(request.release.level());
-        return input == null
-                ? submit.setSkip(true).build()
-                : submit.setInput(UnsafeByteOperations.unsafeWrap(input)).build();
+        if (input == null) {
+            request.isSkipSent = true;
+            return submit.setSkip(true).build();
+        }
+        return submit.setInput(UnsafeByteOperations.unsafeWrap(input))
+                .setIdempotencyKey(request.key)
+                .setKeyOwner(request.caller)
+                .build();
     }
 
     void onOutcome(Outcome outcome) {
@@ -230,7 +253,12 @@ final class ClientSession {
         if (outcome.getProvisional()) {
             Request request = numbers.get(number);
             if (request != null && !request.hasFailed()) {
-                request.onProvisional(Results.of(outcome));
+                boolean isResult = outcome.getKind() == OutcomeKind.EXECUTED;
+                request.provisional = null;
+                request.provisionalFailure = isResult ? null : outcome;
+                if (isResult) {
+                    request.onProvisional(Results.of(outcome));
+                }
             }
             return;
         }
@@ -247,17 +275,21 @@ final class ClientSession {
             return;
         }
         Result provisional = request.provisional;
+        Outcome failure = request.provisionalFailure;
         request.provisional = null;
+        request.provisionalFailure = null;
         if (settlement == Settlement.CONFIRMED && request.hasFailed()) {
             numbers.settle(number); // the caller has stopped waiting and the result was dropped; do not resend forever
         } else if (settlement == Settlement.CONFIRMED && provisional != null) {
             numbers.settle(number);
             queue.release();
             request.onSettled(provisional);
-        } else if (settlement == Settlement.REVOKED) {
-            numbers.onRefused(number); // the resend will be executed
+        } else if (settlement == Settlement.CONFIRMED && failure != null) {
+            numbers.settle(number);
+            answer(request, failure);
         } else {
-            numbers.onUnknown(number); // it may have been executed; the resend will fetch the result
+            // Even a revoked input may be executed: a node that still has its entry can become the leader.
+            numbers.onUnknown(number);
         }
     }
 
@@ -281,11 +313,7 @@ final class ClientSession {
                         request,
                         new IndeterminateException(
                                 "result is no longer kept: requestNumber=" + request.requestNumber + ", executed=yes"));
-            default ->
-                fail(
-                        request,
-                        new RefusedException("not executed: requestNumber=" + request.requestNumber + ", outcome="
-                                + outcome.getKind()));
+            default -> fail(request, Refusals.exception(outcome.getKind(), request.requestNumber));
         }
     }
 
@@ -303,7 +331,7 @@ final class ClientSession {
             case PREDECESSOR_REFUSED -> {
                 return Verdict.CONTINUE;
             }
-            case TOO_LARGE, INVALID -> {
+            case TOO_LARGE, INVALID, KEYS_UNSUPPORTED -> {
                 onRefusedPermanently(numbers.get(number), refusal);
                 return Verdict.CONTINUE;
             }
@@ -320,10 +348,11 @@ final class ClientSession {
         String what = "request refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail();
         if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
             lose(SessionLoss.of(what, Refusals.right(refusal.getMissingRight()))); // every other request would fail too
-        } else if (request.hasFailed()) {
-            lose("number cannot be skipped: requestNumber=" + request.requestNumber + ", " + what);
-        } else {
+        } else if (!request.hasFailed()) {
             fail(request, request.failure(Refusals.reason(refusal), what));
+        } else if (request.isSkipSent && refusal.getReason() == RefusalReason.INVALID) {
+            // Any other refusal is a late response to the input, whose deadline passed while it was in flight.
+            lose("number cannot be skipped: requestNumber=" + request.requestNumber + ", " + what);
         }
     }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.client;
 
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.proto.MissingRight;
+import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +27,26 @@ final class Refusals {
         return switch (refusal.getReason()) {
             case TOO_LARGE -> RefusedException.Reason.TOO_LARGE;
             case INVALID -> RefusedException.Reason.INVALID;
+            case KEYS_UNSUPPORTED -> RefusedException.Reason.KEYS_UNSUPPORTED;
             case BUSY, TOO_MANY_SESSIONS -> RefusedException.Reason.OVERLOADED;
             default -> RefusedException.Reason.OTHER;
+        };
+    }
+
+    /** Returns the exception for a final outcome that says that the request was not executed. */
+    static RefusedException exception(OutcomeKind kind, long requestNumber) {
+        String request = ": requestNumber=" + requestNumber + ", executed=no";
+        return switch (kind) {
+            case KEY_REUSED ->
+                new RefusedException(
+                        RefusedException.Reason.KEY_REUSED,
+                        "the idempotency key was already used for a different request; use a new key" + request);
+            case KEY_TABLE_FULL ->
+                new RefusedException(
+                        RefusedException.Reason.KEY_TABLE_FULL,
+                        "no room for another idempotency key; retry later, or raise idempotency.max-bytes or lower"
+                                + " idempotency.min-retention in the nodes' configuration" + request);
+            default -> new RefusedException("not executed: requestNumber=" + requestNumber + ", outcome=" + kind);
         };
     }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.client;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.dsfm.ratis.proto.Outcome;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +52,13 @@ final class Request extends CompletableFuture<Result> {
     /** The released result that may still be revoked; null for none. */
     @Nullable
     Result provisional;
+
+    /** The provisional outcome, if it is not a result; null for none. */
+    @Nullable
+    Outcome provisionalFailure;
+
+    /** Whether a transmission has asked the group to skip the number. */
+    boolean isSkipSent;
 
     /** The idempotency key; empty for none. */
     final String key;

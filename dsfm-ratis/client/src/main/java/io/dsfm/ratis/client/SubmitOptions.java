@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param deadline how long to wait for the result; null for the client's default. Zero or less is refused
  * @param idempotencyKey 1 to 255 printable ASCII characters, or null. While the group retains the key, the same input
  *     under the same key gets the first result without being executed again, through any client of the same caller
- * @param caller the certificate name that the key belongs to; empty for this client's own. Where the group has
- *     {@code permissions}, only a node's certificate may name a caller
+ * @param caller the certificate name that the key belongs to; empty for this client's own. Where clients have
+ *     certificates, only a node may name another caller
  */
 public record SubmitOptions(
         @Nullable Release release,

@@ -7,9 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The configuration of one node: its identity and group, its data directory, the variants it runs, and its limits.
- * {@link NodeConfigReader} reads it from a file and validates every value.
- *
- * <p>Only {@link SessionLimits} can affect the replicated state, so the leader writes those limits to the log.
+ * {@link NodeConfigReader} reads and validates it. Only {@link SessionLimits} can affect the replicated state.
  *
  * <p>Threading: immutable.
  *
@@ -514,19 +512,24 @@ public record NodeConfig(
     }
 
     /**
-     * Limits on client sessions. They affect which inputs are executed, so the leader writes them to the log, and the
-     * latest leader's values apply.
+     * Limits on deduplication. They affect execution, so they go through the log: the latest leader's values apply.
      *
      * @param timeout a session expires after this much inactivity, measured in log time; 1 s to 30 days, default 1 h
      * @param sessions the maximum number of sessions; 1 to 1,000,000, default 10,000
-     * @param answersKept the results cached per session for retries, which also limits a client's requests in flight; 1
-     *     to 65,536, default 4,096
+     * @param answersKept the results cached per session, which also caps a client's window; 1 to 65,536, default 4,096
      * @param answerBytesKept the bytes of results cached per session; 1 KiB to 1 GiB, default 16 MiB
+     * @param idempotency the retention of idempotency keys
      */
-    public record SessionLimits(Duration timeout, int sessions, int answersKept, int answerBytesKept) {
+    public record SessionLimits(
+            Duration timeout, int sessions, int answersKept, int answerBytesKept, Idempotency idempotency) {
 
         /** The defaults. */
         public static final SessionLimits DEFAULT = new SessionLimits(Duration.ofHours(1), 10_000, 4_096, 16 << 20);
+
+        /** Creates limits with the default retention of idempotency keys. */
+        public SessionLimits(Duration timeout, int sessions, int answersKept, int answerBytesKept) {
+            this(timeout, sessions, answersKept, answerBytesKept, Idempotency.DEFAULT);
+        }
     }
 
     /**

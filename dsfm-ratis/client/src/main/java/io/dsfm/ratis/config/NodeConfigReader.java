@@ -135,7 +135,7 @@ public final class NodeConfigReader {
         Threads threads = threads(root.section("threads"));
         Limits limits = limits(root.section("limits"));
         Snapshots snapshots = snapshots(root.section("snapshots"));
-        SessionLimits sessions = sessions(root.section("sessions"));
+        SessionLimits sessions = sessions(root.section("sessions"), Idempotency.read(root.section("idempotency")));
         Stream stream = stream(root.section("stream"));
         List<Permission> permissions = PermissionReader.read(root);
         Tls tls = tls(root.sectionIfGiven("tls"), permissions, paths);
@@ -327,13 +327,14 @@ public final class NodeConfigReader {
         return snapshots;
     }
 
-    private static SessionLimits sessions(YamlSection section) {
+    private static SessionLimits sessions(YamlSection section, Idempotency idempotency) {
         SessionLimits defaults = SessionLimits.DEFAULT;
         SessionLimits sessions = new SessionLimits(
                 section.duration("timeout", Duration.ofSeconds(1), Duration.ofDays(30), defaults.timeout()),
                 (int) section.count("sessions", 1, 1_000_000, defaults.sessions()),
                 (int) section.count("answers-kept", 1, 65_536, defaults.answersKept()),
-                (int) section.size("answer-bytes-kept", 1 << 10, 1 << 30, defaults.answerBytesKept()));
+                (int) section.size("answer-bytes-kept", 1 << 10, 1 << 30, defaults.answerBytesKept()),
+                idempotency);
         section.end();
         return sessions;
     }

@@ -199,6 +199,13 @@ public final class NodeConfigWriter {
         lines.add("  sessions", sessions.sessions());
         lines.add("  answers-kept", sessions.answersKept());
         lines.add("  answer-bytes-kept", SizeText.format(sessions.answerBytesKept()));
+        Idempotency keys = sessions.idempotency();
+        if (!keys.equals(Idempotency.DEFAULT)) { // older versions reject the section
+            lines.section("idempotency");
+            lines.add("  min-retention", DurationText.format(keys.minRetention()));
+            lines.add("  retention", DurationText.format(keys.retention()));
+            lines.add("  max-bytes", SizeText.format(keys.maxBytes()));
+        }
     }
 
     private static void stream(Lines lines, NodeConfig.Stream stream) {

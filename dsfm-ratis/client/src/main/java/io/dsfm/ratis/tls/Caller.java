@@ -11,8 +11,10 @@ import java.util.Set;
  * @param name the name in the client's certificate; empty if it has none or no permissions are configured
  * @param rights the client's rights
  * @param description the name, or why the certificate has no usable name, for messages
+ * @param keyOwner the name that the client's idempotency keys belong to, even if no permissions are configured. Empty
+ *     for a node or a client without a certificate: those share their keys, and may name another owner
  */
-public record Caller(String name, Set<Right> rights, String description) {
+public record Caller(String name, Set<Right> rights, String description, String keyOwner) {
 
     /** The caller on a node without permissions; has all rights. */
     public static final Caller ANYBODY = new Caller("", EnumSet.allOf(Right.class), "");
@@ -20,6 +22,11 @@ public record Caller(String name, Set<Right> rights, String description) {
     /** Copies the set. */
     public Caller {
         rights = Collections.unmodifiableSet(rights.isEmpty() ? EnumSet.noneOf(Right.class) : EnumSet.copyOf(rights));
+    }
+
+    /** Creates a caller whose idempotency keys belong to its name. */
+    public Caller(String name, Set<Right> rights, String description) {
+        this(name, rights, description, name);
     }
 
     /** Whether the client has the given right. */

@@ -313,21 +313,27 @@ public final class NodeTls {
 
     /** Returns the identity and rights of a client that has completed its handshake. */
     public Caller caller(Channel channel) {
-        if (permissions.isEmpty()) {
-            return Caller.ANYBODY;
-        }
         X509Certificate certificate;
         try {
             certificate = certificate(channel);
         } catch (IOException e) {
-            return new Caller("", Set.of(), String.valueOf(e.getMessage()));
+            return permissions.isEmpty() ? Caller.ANYBODY : new Caller("", Set.of(), String.valueOf(e.getMessage()));
         }
         String node = AlternativeNames.ofNodeLike(certificate, identities.apply(""));
         if (node != null) {
             // A node's key already allows writing anything to the log, so it has all rights.
-            return new Caller(node, EnumSet.allOf(Right.class), "name=" + node);
+            return permissions.isEmpty()
+                    ? Caller.ANYBODY
+                    : new Caller(node, EnumSet.allOf(Right.class), "name=" + node, "");
         }
         String name = AlternativeNames.ofClient(certificate);
+        if (permissions.isEmpty()) {
+            // A name contains no space, so a subject cannot pose as one.
+            String keyOwner = name != null
+                    ? name
+                    : "subject " + Credentials.name(certificate) + " with " + AlternativeNames.describe(certificate);
+            return new Caller("", Caller.ANYBODY.rights(), "", keyOwner);
+        }
         return name == null
                 ? new Caller(
                         "",

@@ -140,8 +140,9 @@ class ClientSessionTest {
         assertThatThrownBy(request::join).hasCauseInstanceOf(IndeterminateException.class);
     }
 
+    /** Of five voters, another one may still have the truncated entry, and can be elected. */
     @Test
-    void aProvisionalResultThatWasRevokedIsKnownNotToHold() {
+    void aRevokedInputMayStillBeExecuted() {
         session.onOpened(opened(1));
         Request request = submit(100);
         numbers();
@@ -153,7 +154,67 @@ class ClientSessionTest {
                 .build());
         session.expire(100, "no leader");
 
-        assertThatThrownBy(request::join).hasCauseInstanceOf(RefusedException.class);
+        assertThatThrownBy(request::join).hasCauseInstanceOf(IndeterminateException.class);
+    }
+
+    @Test
+    void sendsTheKeyAndItsOwner() {
+        session.onSupportsKeys(true);
+        session.onOpened(opened(1));
+        submitWithKey();
+
+        Submit sent = session.nextBatch().getRequests(0);
+
+        assertThat(sent.getIdempotencyKey()).isEqualTo("k");
+        assertThat(sent.getKeyOwner()).isEqualTo("alice");
+    }
+
+    @Test
+    void neverSendsAKeyToALeaderThatWouldIgnoreIt() {
+        session.onSupportsKeys(true);
+        session.onOpened(opened(1));
+        Request sentBefore = submitWithKey();
+        numbers();
+        Request unsent = submitWithKey();
+        submit(100);
+
+        session.onSupportsKeys(false);
+        session.restart();
+
+        assertThat(session.nextBatch().getRequestsList())
+                .extracting(Submit::getSkip)
+                .containsExactly(true, true, false);
+        assertThatThrownBy(sentBefore::join).hasCauseInstanceOf(IndeterminateException.class);
+        assertThat(reasonOf(unsent)).isEqualTo(RefusedException.Reason.KEYS_UNSUPPORTED);
+    }
+
+    @Test
+    void aProvisionalRefusalIsNoResult() {
+        session.onSupportsKeys(true);
+        session.onOpened(opened(1));
+        Request request = submitWithKey();
+        numbers();
+        Outcome reused = outcome(1, OutcomeKind.KEY_REUSED);
+
+        session.onOutcome(reused.toBuilder().setProvisional(true).build());
+        assertThat(request.released).isNotDone();
+        session.onOutcome(reused.toBuilder().setSettlement(Settlement.CONFIRMED).build());
+
+        assertThat(reasonOf(request)).isEqualTo(RefusedException.Reason.KEY_REUSED);
+        assertThat(session.hasWork()).isFalse();
+    }
+
+    @Test
+    void keepsTheSessionWhenAnInputIsRefusedAfterItsDeadline() {
+        session.onOpened(opened(1));
+        submit(100);
+        numbers();
+        session.expire(100, "leader=n1");
+
+        session.onRefused(refusal(1, RefusalReason.INVALID));
+
+        assertThat(session.loss()).isNull();
+        assertThat(session.nextBatch().getRequests(0).getSkip()).isTrue();
     }
 
     @Test
@@ -263,6 +324,19 @@ class ClientSessionTest {
         Request request = new Request(new byte[1], Release.GROUP, deadlineNanos);
         session.add(request);
         return request;
+    }
+
+    private Request submitWithKey() {
+        queue.tryReserve();
+        Request request = new Request(
+                new byte[1], SubmitOptions.DEFAULT.withIdempotencyKey("k").withCaller("alice"), 100);
+        session.add(request);
+        return request;
+    }
+
+    private static RefusedException.Reason reasonOf(Request request) {
+        assertThat(request).isDone();
+        return ((RefusedException) request.handle((result, failure) -> failure).join()).reason();
     }
 
     private List<Long> numbers() {

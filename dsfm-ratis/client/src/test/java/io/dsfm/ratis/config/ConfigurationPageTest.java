@@ -117,6 +117,10 @@ final class ConfigurationPageTest {
                 "listen.tunnels", config.network().tunnels() ? "on" : "off"); // written only with other listen settings
         defaults.put("arbiter.digest-interval", "" + config.arbiter().digestInterval()); // written only if changed
         defaults.put("bootstrap", NodeConfigWriter.name(config.bootstrap())); // written only if changed
+        Idempotency keys = config.sessions().idempotency(); // written only if changed
+        defaults.put("idempotency.min-retention", DurationText.format(keys.minRetention()));
+        defaults.put("idempotency.retention", DurationText.format(keys.retention()));
+        defaults.put("idempotency.max-bytes", SizeText.format(keys.maxBytes()));
         String section = "";
         for (String line : NodeConfigWriter.format(config).lines().toList()) {
             String[] parts = line.strip().split(": ?", 2);

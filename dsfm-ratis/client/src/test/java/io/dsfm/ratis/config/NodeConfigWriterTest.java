@@ -107,7 +107,11 @@ final class NodeConfigWriterTest {
                         Duration.ofSeconds(random.nextInt(1, 2_592_000)),
                         random.nextInt(1, 1_000_000),
                         random.nextInt(1, 65_537),
-                        random.nextInt(1 << 10, 1 << 30)),
+                        random.nextInt(1 << 10, 1 << 30),
+                        new Idempotency(
+                                Duration.ofSeconds(random.nextInt(1, 100)),
+                                Duration.ofMinutes(random.nextInt(2, 100)),
+                                random.nextLong(64 << 10, 4L << 30))),
                 new NodeConfig.Stream(
                         random.nextInt(16, 1 << 24),
                         random.nextLong(64 << 10, 1L << 36),

@@ -10,16 +10,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a {@link Replica} at one entry, which another thread can write while the replica continues. It consists
- * of the state machine's frozen view and a copy of the sessions and timers.
+ * of the frozen views of the state machine and the idempotency keys, and a copy of the sessions and timers.
  *
  * <p>Threading: {@link #writeSnapshot} on any thread; the rest on the replica's thread.
  */
 public final class FrozenReplica {
 
     private final ByteArrayOutputStream preamble;
+    private final KeyTable.Frozen keys;
     private final Freezable.View view;
 
-    private FrozenReplica(ByteArrayOutputStream preamble, Freezable.View view) {
+    private FrozenReplica(ByteArrayOutputStream preamble, KeyTable.Frozen keys, Freezable.View view) {
+        this.keys = keys;
         this.preamble = preamble;
         this.view = view;
     }
@@ -45,12 +47,16 @@ public final class FrozenReplica {
         } catch (TooLargeException e) {
             return null;
         }
-        return new FrozenReplica(preamble.bytes, Objects.requireNonNull(machine.freeze(), "freeze() returned null"));
+        return new FrozenReplica(
+                preamble.bytes,
+                replica.freezeKeys(),
+                Objects.requireNonNull(machine.freeze(), "freeze() returned null"));
     }
 
     /** Writes the bytes that {@link Replica#writeSnapshot} would have written at the freeze. */
     public void writeSnapshot(OutputStream out) throws IOException {
         preamble.writeTo(out);
+        keys.writeTo(new DataOutputStream(out));
         view.writeSnapshot(out);
         out.flush();
     }

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.core;
 
+import org.jspecify.annotations.Nullable;
+
 /** An input as stored in the log. */
 public sealed interface Input {
 
@@ -18,6 +20,7 @@ public sealed interface Input {
      * @param offset where the payload starts in the batch's bytes
      * @param length the payload's length; may be 0
      * @param level the release level that the client requests; {@link ReleaseLevel#LOCAL} if it has no preference
+     * @param key the idempotency key, or null
      */
     record Submit(
             long clientId,
@@ -28,8 +31,23 @@ public sealed interface Input {
             int offset,
             int length,
             ReleaseLevel level,
-            Owner owner)
+            Owner owner,
+            @Nullable RequestKey key)
             implements Input {
+
+        /** Creates a request without an idempotency key. */
+        public Submit(
+                long clientId,
+                long sessionId,
+                long requestNumber,
+                long acknowledgedThrough,
+                boolean skip,
+                int offset,
+                int length,
+                ReleaseLevel level,
+                Owner owner) {
+            this(clientId, sessionId, requestNumber, acknowledgedThrough, skip, offset, length, level, owner, null);
+        }
 
         /** Creates a request without an owner. */
         public Submit(
@@ -99,6 +117,9 @@ public sealed interface Input {
 
     /** Replaces the replicated settings. */
     record ChangeSettings(Settings settings) implements Input {}
+
+    /** Replaces the limits for idempotency keys. */
+    record ChangeKeyLimits(KeyLimits limits) implements Input {}
 
     /**
      * A digest of the leader's released results, for other nodes to compare with. Does not change the state.

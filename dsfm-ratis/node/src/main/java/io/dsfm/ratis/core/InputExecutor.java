@@ -3,6 +3,9 @@ package io.dsfm.ratis.core;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -18,16 +21,20 @@ final class InputExecutor {
     private final MachineSlot slot;
     private final ReplicaCursor cursor;
     private final SessionTable sessions;
+    private final KeyTable keys;
     private final TimerTable timers;
     private final Output output;
     private final Supplier<Settings> settings;
     /** Returns the state digest if one is due at the current sequence, otherwise 0. */
     private final LongSupplier dueDigest;
+    /** The new keys of the inputs that are being announced. */
+    private final Set<RequestKey> announcedKeys = new HashSet<>();
 
     InputExecutor(
             MachineSlot slot,
             ReplicaCursor cursor,
             SessionTable sessions,
+            KeyTable keys,
             TimerTable timers,
             Output output,
             Supplier<Settings> settings,
@@ -35,6 +42,7 @@ final class InputExecutor {
         this.slot = slot;
         this.cursor = cursor;
         this.sessions = sessions;
+        this.keys = keys;
         this.timers = timers;
         this.output = output;
         this.settings = settings;
@@ -48,12 +56,17 @@ final class InputExecutor {
      */
     int announce(PipelinedMachine machine, InputBatch batch, int from, long throughSequence) {
         sessions.beginAnnouncement();
+        announcedKeys.clear();
         long next = cursor.sequence();
         int offset = from;
         for (; offset < batch.inputs().size() && next < throughSequence; offset++) {
             Input input = batch.inputs().get(offset);
             if (input instanceof Input.Submit submit) {
-                if (sessions.announce(submit) && !submit.skip()) {
+                RequestKey key = submit.key();
+                if (key != null && !announcedKeys.isEmpty() && !hasRoomAfterAnnounced()) {
+                    break; // whether it is executed may depend on the size of the earlier outputs
+                }
+                if (sessions.announce(submit) && !submit.skip() && (key == null || announce(key))) {
                     next++;
                     machine.announce(
                             cursor.index(),
@@ -75,6 +88,16 @@ final class InputExecutor {
             }
         }
         return Math.max(offset, from + 1);
+    }
+
+    /** Predicts whether the next input with this key will be executed. */
+    private boolean announce(RequestKey key) {
+        return !keys.contains(key) && keys.room() > 0 && announcedKeys.add(key);
+    }
+
+    /** Whether another key will fit even if every announced one gets the largest output. */
+    private boolean hasRoomAfterAnnounced() {
+        return keys.room() > announcedKeys.size() * (KeyTable.KEY_BYTES + output.encodedBytesMax());
     }
 
     Outcome submit(Input.Submit submit, byte[] bytes, ByteBuffer view) {
@@ -100,25 +123,40 @@ final class InputExecutor {
         if (number <= session.lastNumber) {
             return repeated(submit, session.responses.find(number), inputDigest);
         }
-        Response response;
+        RequestKey key = submit.key();
         if (submit.skip()) {
-            response = new Response(number, cursor.index(), 0, cursor.timestampNanos(), 0, 0, new byte[0]);
-        } else {
-            cursor.nextInput(submit.clientId());
-            output.begin(true);
-            byte[] encoded = slot.execute(cursor, view.slice(submit.offset(), submit.length()), output);
-            long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
-            response = new Response(
-                    number,
-                    cursor.index(),
-                    cursor.sequence(),
-                    cursor.timestampNanos(),
-                    inputDigest,
-                    outputDigest,
-                    encoded);
+            return consumed(OutcomeKind.SKIPPED, submit, session, skipped(number, null));
         }
+        if (key != null) {
+            Response first = keys.find(key);
+            if (first != null && first.inputDigest() == inputDigest) {
+                return consumed(OutcomeKind.KEY_REPEATED, submit, session, first.repeatedAs(number, cursor.index()));
+            }
+            if (first != null || keys.room() <= 0) {
+                OutcomeKind refusal = first != null ? OutcomeKind.KEY_REUSED : OutcomeKind.KEY_TABLE_FULL;
+                return consumed(refusal, submit, session, skipped(number, refusal));
+            }
+        }
+        cursor.nextInput(submit.clientId());
+        output.begin(true);
+        byte[] encoded = slot.execute(cursor, view.slice(submit.offset(), submit.length()), output);
+        long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
+        Response response = new Response(
+                number, cursor.index(), cursor.sequence(), cursor.timestampNanos(), inputDigest, outputDigest, encoded);
+        if (key != null) {
+            keys.add(key, response);
+        }
+        return consumed(OutcomeKind.EXECUTED, submit, session, response);
+    }
+
+    private Response skipped(long number, @Nullable OutcomeKind refusal) {
+        return new Response(
+                number, cursor.index(), 0, cursor.timestampNanos(), 0, 0, new byte[0], cursor.index(), refusal);
+    }
+
+    /** Consumes the request's number, and caches the response for a resend within the session. */
+    private Outcome consumed(OutcomeKind kind, Input.Submit submit, Session session, Response response) {
         sessions.record(session, response, settings.get());
-        OutcomeKind kind = submit.skip() ? OutcomeKind.SKIPPED : OutcomeKind.EXECUTED;
         return responded(kind, submit, response);
     }
 
@@ -127,7 +165,7 @@ final class InputExecutor {
             return rejected(OutcomeKind.ANSWER_FORGOTTEN, submit, 0);
         }
         if (response.isSkipped()) {
-            return responded(OutcomeKind.SKIPPED, submit, response);
+            return responded(Objects.requireNonNullElse(response.refusal(), OutcomeKind.SKIPPED), submit, response);
         }
         if (!submit.skip() && response.inputDigest() != inputDigest) {
             return rejected(OutcomeKind.NUMBER_REUSED, submit, 0);

@@ -25,5 +25,11 @@ public enum OutcomeKind {
     /** No session was opened because the session limit is reached. */
     SESSIONS_FULL,
     /** Rejected: the client id belongs to another owner. */
-    FOREIGN_CLIENT
+    FOREIGN_CLIENT,
+    /** A new request with the idempotency key and the input of an earlier one, answered with the earlier result. */
+    KEY_REPEATED,
+    /** Rejected: the idempotency key was already used for a different input. The request number is consumed. */
+    KEY_REUSED,
+    /** Rejected: there is no room for another idempotency key. The request number is consumed. */
+    KEY_TABLE_FULL
 }

@@ -64,6 +64,11 @@ public final class Output implements Outputs {
         this.timers = timers;
     }
 
+    /** Returns an upper bound on the size of an encoded output. */
+    long encodedBytesMax() {
+        return bytesMax + 3L * Integer.BYTES;
+    }
+
     /** Starts a new input, which requires a reply if {@code isReplyDue} and forbids one otherwise. */
     public void begin(boolean isReplyDue) {
         this.isReplyDue = isReplyDue;

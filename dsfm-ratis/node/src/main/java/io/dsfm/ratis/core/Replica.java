@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of one instance: the state machine plus sessions, timers and settings. It executes the log one
+ * The replicated state of one instance: the state machine plus sessions, idempotency keys, timers and settings. It executes the log one
  * batch at a time, and its state depends on the log alone.
  *
  * <p>Threading: one thread at a time.
@@ -30,6 +30,7 @@ public final class Replica implements AutoCloseable {
     private final UndoLog undo;
     private final TimerTable timers;
     private final SessionTable sessions;
+    private final KeyTable keys;
     private final Output output;
     private final ReplicaCursor cursor = new ReplicaCursor(this::version);
     private final InputExecutor inputs;
@@ -68,8 +69,10 @@ public final class Replica implements AutoCloseable {
         this.undo = undo;
         this.timers = new TimerTable(undo);
         this.sessions = sessions == null ? new SessionTable(undo) : sessions;
+        this.keys = new KeyTable(undo);
         this.output = new Output(outputBytesMax, timers);
-        this.inputs = new InputExecutor(slot, cursor, this.sessions, timers, output, this::settings, this::dueDigest);
+        this.inputs =
+                new InputExecutor(slot, cursor, this.sessions, keys, timers, output, this::settings, this::dueDigest);
     }
 
     /** Sets {@link InputContext#isReplay} for the entries that follow. It is true until a serving instance clears it. */
@@ -118,6 +121,7 @@ public final class Replica implements AutoCloseable {
         undo.onExecute(batch.index());
         cursor.nextEntry(batch);
         sessions.expire(cursor.timestampNanos(), settings.sessionTimeoutNanos());
+        keys.expire(cursor.timestampNanos());
         ByteBuffer bytes = ByteBuffer.wrap(batch.bytes()).asReadOnlyBuffer();
         CheckpointMismatch mismatch = null;
         int offset = 0;
@@ -143,6 +147,8 @@ public final class Replica implements AutoCloseable {
                 inputs.fireTimers((int) Math.min(fire.limit(), throughSequence - cursor.sequence()), outcomes);
             } else if (input instanceof Input.ChangeSettings change) {
                 settings = change.settings();
+            } else if (input instanceof Input.ChangeKeyLimits change) {
+                keys.limit(change.limits(), cursor.timestampNanos());
             } else if (input instanceof Input.Checkpoint checkpoint) {
                 mismatch = cursor.chain.compare(checkpoint, mismatch);
             } else if (input instanceof Input.Running running) {
@@ -171,6 +177,7 @@ public final class Replica implements AutoCloseable {
         undo.record(cursor.rollback());
         undo.record(() -> settings = marked);
         sessions.onMarked();
+        keys.onMarked();
     }
 
     /** Whether {@link #revertTo} is possible. If not, restore a snapshot and replay the log. */
@@ -228,11 +235,12 @@ public final class Replica implements AutoCloseable {
         return Digest64.append(Digest64.append(digest, cursor.sequence()), cursor.chain.last());
     }
 
-    /** Returns a digest of the whole replicated state: {@link #resultDigest} plus sessions, settings and counters. */
+    /** Returns a digest of the whole replicated state: {@link #resultDigest} plus sessions, keys, settings and counters. */
     public long digest() {
         long digest = Digest64.append(resultDigest(), sessions.digest());
         digest = Digest64.append(Digest64.append(digest, cursor.position()), cursor.timestampNanos());
-        return Digest64.append(digest, settings.digest());
+        digest = Digest64.append(digest, settings.digest());
+        return keys.isUsed() ? Digest64.append(digest, keys.digest()) : digest;
     }
 
     /** Whether {@link #digest}, which every snapshot includes, is known to take long enough to delay results. */
@@ -244,18 +252,24 @@ public final class Replica implements AutoCloseable {
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
         writePreamble(out);
+        freezeKeys().writeTo(out);
         slot.machine().writeSnapshot(out);
         out.flush();
     }
 
-    /** Writes the part of a snapshot that precedes the state machine's. */
+    /** Writes the part of a snapshot that precedes the idempotency keys and the state machine's part. */
     void writePreamble(DataOutputStream out) throws IOException {
-        (sessions.hasOwners() ? SnapshotFormat.WITH_OWNERS : SnapshotFormat.FIRST).writeTo(out);
+        SnapshotFormat format = SnapshotFormat.oldestFor(sessions.hasOwners(), keys.isUsed());
+        format.writeTo(out);
         cursor.writeTo(out);
         out.writeLong(snapshotDigest());
         settings.writeTo(out);
-        sessions.writeTo(out);
+        sessions.writeTo(out, format);
         timers.writeTo(out);
+    }
+
+    KeyTable.Frozen freezeKeys() {
+        return keys.freeze();
     }
 
     /** Returns the digest that any variant must reproduce after restoring the snapshot. */
@@ -296,8 +310,9 @@ public final class Replica implements AutoCloseable {
         cursor.readFrom(in);
         long digest = in.readLong();
         settings = Settings.readFrom(in);
-        sessions.readFrom(in, format == SnapshotFormat.WITH_OWNERS);
+        sessions.readFrom(in, format);
         timers.readFrom(in);
+        keys.readFrom(in, format == SnapshotFormat.WITH_KEYS, cursor.timestampNanos());
         slot.machine().restoreSnapshot(in);
         if (in.read() >= 0) {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
@@ -359,6 +374,11 @@ public final class Replica implements AutoCloseable {
     /** Whether any client id has ever had an owner. */
     public boolean hasOwners() {
         return sessions.hasOwners();
+    }
+
+    /** Returns the size of the table of idempotency keys. */
+    public KeyUsage keyUsage() {
+        return keys.usage(cursor.timestampNanos());
     }
 
     public Settings settings() {

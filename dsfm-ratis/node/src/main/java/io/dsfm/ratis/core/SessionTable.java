@@ -294,14 +294,18 @@ class SessionTable {
     }
 
     /** Serializes the table. Owners are included only if there has ever been one. */
-    void writeTo(DataOutputStream out) throws IOException {
+    void writeTo(DataOutputStream out, SnapshotFormat format) throws IOException {
+        boolean withKeys = format == SnapshotFormat.WITH_KEYS;
+        if (withKeys) {
+            out.writeBoolean(hasOwners);
+        }
         out.writeLong(nextSessionId);
         out.writeInt(byClient.size());
-        writeTo(out, open);
-        writeTo(out, closed);
+        writeTo(out, open, withKeys);
+        writeTo(out, closed, withKeys);
     }
 
-    private void writeTo(DataOutputStream out, SessionList list) throws IOException {
+    private void writeTo(DataOutputStream out, SessionList list, boolean withKeys) throws IOException {
         for (Session session = list.oldest(); session != null; session = session.later) {
             out.writeLong(session.clientId);
             out.writeLong(session.sessionId);
@@ -315,14 +319,15 @@ class SessionTable {
             out.writeInt(session.responses.size());
             long first = session.responses.firstNumber();
             for (long number = first; number < first + session.responses.size(); number++) {
-                writeResponse(out, session.responses.find(number));
+                writeResponse(out, session.responses.find(number), withKeys);
             }
         }
     }
 
     /** Reads the output of {@link #writeTo}. */
-    void readFrom(DataInputStream in, boolean withOwners) throws IOException {
-        hasOwners = withOwners;
+    void readFrom(DataInputStream in, SnapshotFormat format) throws IOException {
+        boolean withKeys = format == SnapshotFormat.WITH_KEYS;
+        hasOwners = withKeys ? readFlag(in) : format == SnapshotFormat.WITH_OWNERS;
         byClient.clear();
         open.clear();
         closed.clear();
@@ -331,7 +336,7 @@ class SessionTable {
         nextSessionId = in.readLong();
         int count = in.readInt();
         for (int i = 0; i < count; i++) {
-            Session session = readSession(in);
+            Session session = readSession(in, withKeys);
             byClient.put(session.clientId, session);
             (session.isOpen() ? open : closed).append(session);
             onChange(session);
@@ -341,7 +346,15 @@ class SessionTable {
         }
     }
 
-    private Session readSession(DataInputStream in) throws IOException {
+    private static boolean readFlag(DataInputStream in) throws IOException {
+        int flag = in.readUnsignedByte();
+        if (flag > 1) {
+            throw new IOException("corrupt session table: hasOwners=" + flag + ", accepted: 0 or 1");
+        }
+        return flag == 1;
+    }
+
+    private Session readSession(DataInputStream in, boolean withKeys) throws IOException {
         Session session = new Session(in.readLong(), undo);
         session.sessionId = in.readLong();
         session.openedBy = in.readLong();
@@ -358,7 +371,7 @@ class SessionTable {
         long first = session.lastNumber - responseCount + 1;
         session.responses.startAt(first);
         for (long number = first; number < first + responseCount; number++) {
-            Response response = readResponse(in);
+            Response response = readResponse(in, withKeys);
             if (response.requestNumber() != number) {
                 throw new IOException("cached response out of order: clientId=" + session.clientId + ", requestNumber="
                         + response.requestNumber() + ", expected=" + number);
@@ -368,7 +381,7 @@ class SessionTable {
         return session;
     }
 
-    private static void writeResponse(DataOutputStream out, Response response) throws IOException {
+    private static void writeResponse(DataOutputStream out, Response response, boolean withKeys) throws IOException {
         out.writeLong(response.requestNumber());
         out.writeLong(response.index());
         out.writeLong(response.sequence());
@@ -376,9 +389,13 @@ class SessionTable {
         out.writeLong(response.inputDigest());
         out.writeInt(response.output().length);
         out.write(response.output());
+        if (withKeys) {
+            out.writeLong(response.resultIndex());
+            out.writeByte(response.refusalCode());
+        }
     }
 
-    private static Response readResponse(DataInputStream in) throws IOException {
+    private static Response readResponse(DataInputStream in, boolean withKeys) throws IOException {
         long number = in.readLong();
         long index = in.readLong();
         long sequence = in.readLong();
@@ -392,6 +409,9 @@ class SessionTable {
                     + ", expected=" + length);
         }
         long outputDigest = sequence == 0 ? 0 : Digest64.of(output);
-        return new Response(number, index, sequence, timestampNanos, inputDigest, outputDigest, output);
+        long resultIndex = withKeys ? in.readLong() : index;
+        OutcomeKind refusal = withKeys ? Response.refusalOf(in.readByte()) : null;
+        return new Response(
+                number, index, sequence, timestampNanos, inputDigest, outputDigest, output, resultIndex, refusal);
     }
 }

@@ -12,12 +12,21 @@ enum SnapshotFormat {
     /** Readable by every version. */
     FIRST(1),
     /** Sessions have owners. */
-    WITH_OWNERS(2);
+    WITH_OWNERS(2),
+    /** Has idempotency keys, and a flag for whether sessions have owners. */
+    WITH_KEYS(3);
 
     private final int number;
 
     SnapshotFormat(int number) {
         this.number = number;
+    }
+
+    static SnapshotFormat oldestFor(boolean hasOwners, boolean hasKeys) {
+        if (hasKeys) {
+            return WITH_KEYS;
+        }
+        return hasOwners ? WITH_OWNERS : FIRST;
     }
 
     void writeTo(DataOutputStream out) throws IOException {

@@ -2,19 +2,23 @@ package io.dsfm.ratis.entry;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.core.Settings;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a batch of inputs as a log entry, and decodes it.
  *
  * <p>The layout is big endian: format (1 byte), timestamp in nanoseconds (8), input count (4), then each input's kind
  * (1) and fields. An input from an authenticated client is preceded by the kind {@code OWNER} (1) and the owner (16).
+ * Before that, a submitted input with an idempotency key has the kind {@code KEY} (1) and the key (16).
  * Decoding does not copy payloads: the batch points into the entry's bytes.
  *
  * <p>Threading: stateless.
@@ -39,6 +43,9 @@ public final class InputBatchCodec {
     private static final byte CHECKPOINT = 6;
     private static final byte OWNER = 7;
     private static final int OWNER_BYTES = 1 + Owner.BYTES;
+    private static final byte KEY = 8;
+    private static final int KEY_BYTES = 1 + RequestKey.BYTES;
+    private static final byte CHANGE_KEY_LIMITS = 9;
     /** A separate kind, so that older nodes stop here instead of ignoring the version change. */
     private static final byte ACTIVATE = 40;
 
@@ -57,10 +64,10 @@ public final class InputBatchCodec {
 
     private static int bodyBytes(Input input) {
         if (input instanceof Input.Submit submit) {
-            return SUBMIT_BYTES + submit.length();
+            return (submit.key() == null ? 0 : KEY_BYTES) + SUBMIT_BYTES + submit.length();
         } else if (input instanceof Input.FireTimers) {
             return 5;
-        } else if (input instanceof Input.ChangeSettings) {
+        } else if (input instanceof Input.ChangeSettings || input instanceof Input.ChangeKeyLimits) {
             return 25;
         } else if (input instanceof Input.Activate) {
             return 9;
@@ -75,6 +82,10 @@ public final class InputBatchCodec {
 
     /** Appends an input. For a submitted input, the remaining bytes of {@code bytes} are the payload. */
     public static void write(ByteBuffer out, Input input, ByteBuffer bytes) {
+        RequestKey key = input instanceof Input.Submit submit ? submit.key() : null;
+        if (key != null) {
+            out.put(KEY).putLong(key.high()).putLong(key.low());
+        }
         Owner owner = input.owner();
         if (!owner.isNone()) {
             out.put(OWNER).putLong(owner.high()).putLong(owner.low());
@@ -104,6 +115,10 @@ public final class InputBatchCodec {
             out.putInt(settings.answersKept())
                     .putInt(settings.answerBytesKept())
                     .putInt(settings.digestInterval());
+        } else if (input instanceof Input.ChangeKeyLimits change) {
+            KeyLimits limits = change.limits();
+            out.put(CHANGE_KEY_LIMITS).putLong(limits.minRetentionNanos()).putLong(limits.retentionNanos());
+            out.putLong(limits.bytesMax());
         } else if (input instanceof Input.Checkpoint checkpoint) {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
         } else if (input instanceof Input.Activate activate) {
@@ -147,6 +162,11 @@ public final class InputBatchCodec {
 
     private static Input read(ByteBuffer in, long index) {
         byte kind = in.get();
+        RequestKey key = null;
+        if (kind == KEY) {
+            key = new RequestKey(in.getLong(), in.getLong());
+            kind = in.get();
+        }
         Owner owner = Owner.NONE;
         if (kind == OWNER) {
             owner = new Owner(in.getLong(), in.getLong());
@@ -155,12 +175,16 @@ public final class InputBatchCodec {
                 throw damaged(index, in, "an owner before an input of kind " + kind);
             }
         }
+        if (key != null && kind != SUBMIT) {
+            throw damaged(index, in, "an idempotency key before an input of kind " + kind);
+        }
         return switch (kind) {
-            case SUBMIT -> readSubmit(in, index, owner);
+            case SUBMIT -> readSubmit(in, index, owner, key);
             case OPEN_SESSION -> new Input.OpenSession(in.getLong(), in.getLong(), owner);
             case KEEP_ALIVE -> readKeepAlive(in.getLong(), in.getLong(), owner);
             case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
             case CHANGE_SETTINGS -> readSettings(in, index);
+            case CHANGE_KEY_LIMITS -> readKeyLimits(in, index);
             case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
             default -> throw damaged(index, in, "unknown kind of input " + kind);
@@ -176,7 +200,7 @@ public final class InputBatchCodec {
                 : new Input.KeepAlive(clientId, sessionId, owner);
     }
 
-    private static Input readSubmit(ByteBuffer in, long index, Owner owner) {
+    private static Input readSubmit(ByteBuffer in, long index, Owner owner, @Nullable RequestKey key) {
         long clientId = in.getLong();
         long sessionId = in.getLong();
         long requestNumber = in.getLong();
@@ -191,7 +215,7 @@ public final class InputBatchCodec {
         int offset = in.position();
         in.position(offset + length);
         return new Input.Submit(
-                clientId, sessionId, requestNumber, acknowledgedThrough, skip, offset, length, level, owner);
+                clientId, sessionId, requestNumber, acknowledgedThrough, skip, offset, length, level, owner, key);
     }
 
     /** Encodes a per-request release level. 0 means no override, as in entries that predate this field. */
@@ -211,6 +235,14 @@ public final class InputBatchCodec {
         try {
             return new Input.ChangeSettings(
                     new Settings(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt()));
+        } catch (IllegalArgumentException e) {
+            throw damaged(index, in, e.getMessage());
+        }
+    }
+
+    private static Input readKeyLimits(ByteBuffer in, long index) {
+        try {
+            return new Input.ChangeKeyLimits(new KeyLimits(in.getLong(), in.getLong(), in.getLong()));
         } catch (IllegalArgumentException e) {
             throw damaged(index, in, e.getMessage());
         }

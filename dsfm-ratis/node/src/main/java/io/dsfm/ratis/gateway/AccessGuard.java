@@ -36,6 +36,19 @@ final class AccessGuard {
         return caller.name();
     }
 
+    String keyOwner() {
+        return caller.keyOwner();
+    }
+
+    /** Returns why the client may not use a key of this owner, or null if it may. */
+    @Nullable
+    String whyNotKeyOf(String owner) {
+        if (owner.isEmpty() || caller.keyOwner().isEmpty() || owner.equals(caller.keyOwner())) {
+            return null;
+        }
+        return "only a node's certificate may use the idempotency keys of another caller: name=" + caller.keyOwner();
+    }
+
     boolean maySubmit() {
         return caller.may(Right.SUBMIT);
     }

@@ -54,6 +54,11 @@ final class Connection implements OutcomeSink {
         return guard.name();
     }
 
+    @Override
+    public String keyOwner() {
+        return guard.keyOwner();
+    }
+
     /** Closes this connection because the client id is now attached to another one, which receives its results. */
     void onReplaced(long clientId) {
         closed = true;

@@ -7,6 +7,9 @@ import io.dsfm.ratis.proto.Hello;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Pong;
+import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.wire.ConnectFailure;
 import io.dsfm.ratis.wire.FrameDecoder;
@@ -21,6 +24,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the inbound frames of one connection: the handshake, then requests.
@@ -50,7 +54,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         this.channel = channel;
         this.decoder = decoder;
         this.gateway = gateway;
-        SubmitGate gate = new SubmitGate(gateway.limits().inputBytes());
+        SubmitGate gate = new SubmitGate(gateway.limits().inputBytes(), this::checkKey);
         publisher = new ConnectionPublisher(
                 channel, gateway.limits().connectionBytes(), gateway.budget(), gateway.metrics(), gateway.warning());
         guard = new AccessGuard(gateway.denials());
@@ -105,6 +109,15 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         } else if (!requests.onFrame(frame) && !subscriptions.onFrame(frame)) {
             goodbye(GoodbyeReason.PROTOCOL_VIOLATION, "unknown frame: kind=" + frame.getKindCase());
         }
+    }
+
+    private @Nullable Refusal checkKey(Submit request) {
+        String denied = guard.whyNotKeyOf(request.getKeyOwner());
+        if (denied != null) {
+            return SubmitGate.refusal(request, RefusalReason.INVALID, denied);
+        }
+        String unsupported = gateway.node().whyNoKeys();
+        return unsupported == null ? null : SubmitGate.refusal(request, RefusalReason.KEYS_UNSUPPORTED, unsupported);
     }
 
     private boolean isRefused(ClientFrame frame) {

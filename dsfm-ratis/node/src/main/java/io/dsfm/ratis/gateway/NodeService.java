@@ -49,6 +49,11 @@ public interface NodeService {
      */
     int submit(List<Submit> requests, OutcomeSink sink);
 
+    /** Returns why this leader must refuse every idempotency key, or null if it need not or is not the leader. */
+    default @Nullable String whyNoKeys() {
+        return null;
+    }
+
     /** Returns why {@link #submit} refused a request. */
     Refusal refusal();
 

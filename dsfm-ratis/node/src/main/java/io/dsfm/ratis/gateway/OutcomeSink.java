@@ -19,6 +19,11 @@ public interface OutcomeSink {
         return "";
     }
 
+    /** Returns the name that the client's idempotency keys belong to, unless a request names another. */
+    default String keyOwner() {
+        return "";
+    }
+
     /** Accepts a released result, which may be buffered until {@link #flush}. */
     void onOutcome(Outcome outcome);
 

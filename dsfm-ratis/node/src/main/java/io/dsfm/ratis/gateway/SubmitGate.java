@@ -3,8 +3,10 @@ package io.dsfm.ratis.gateway;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.Submit;
+import io.dsfm.ratis.wire.IdempotencyKeys;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,7 @@ final class SubmitGate {
     private static final long NONE = 0;
 
     private final int inputBytes;
+    private final Function<Submit, @Nullable Refusal> keyCheck;
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
     private static final class Client {
@@ -32,7 +35,9 @@ final class SubmitGate {
         private long refusedFrom = NONE;
     }
 
-    SubmitGate(int inputBytes) {
+    /** Creates the gate. {@code keyCheck} returns the refusal of a well-formed idempotency key, or null. */
+    SubmitGate(int inputBytes, Function<Submit, @Nullable Refusal> keyCheck) {
+        this.keyCheck = keyCheck;
         this.inputBytes = inputBytes;
     }
 
@@ -75,6 +80,12 @@ final class SubmitGate {
             return predecessorRefused(request);
         }
         Refusal refusal = invalid(request);
+        if (refusal == null
+                && !request.getSkip()
+                && !request.getIdempotencyKey().isEmpty()) {
+            String problem = IdempotencyKeys.problem(request.getIdempotencyKey(), request.getKeyOwner());
+            refusal = problem == null ? keyCheck.apply(request) : refusal(request, RefusalReason.INVALID, problem);
+        }
         if (refusal != null) {
             client.refusedFrom = number;
         } else if (number == client.refusedFrom) {

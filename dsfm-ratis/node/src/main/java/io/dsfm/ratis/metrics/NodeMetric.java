@@ -185,6 +185,35 @@ public enum NodeMetric {
     API_TIME("api.time", "dsfm_api_call_seconds", Kind.HISTOGRAM, "Time from receiving a unary call to answering it."),
     API_SUBSCRIBERS("api.subscribers", "dsfm_api_subscribers", Kind.GAUGE, "Result streams open on the API port."),
     SESSIONS("execution.sessions", "dsfm_sessions", Kind.GAUGE, "Open client sessions."),
+    KEYS("idempotency.keys", "dsfm_idempotency_keys", Kind.GAUGE, "Retained idempotency keys."),
+    KEY_BYTES(
+            "idempotency.bytes", "dsfm_idempotency_bytes", Kind.GAUGE, "Size of the retained keys and their results."),
+    KEY_PROTECTED_BYTES(
+            "idempotency.protectedBytes",
+            "dsfm_idempotency_protected_bytes",
+            Kind.GAUGE,
+            "Size of the keys within their minimum retention, which cannot be evicted."),
+    KEY_MAX_BYTES(
+            "idempotency.maxBytes",
+            "dsfm_idempotency_max_bytes",
+            Kind.GAUGE,
+            "Protected size at which new keys are refused."),
+    KEY_AGE(
+            "idempotency.oldestMillis",
+            "dsfm_idempotency_oldest_seconds",
+            Kind.GAUGE,
+            1e-3,
+            "Age of the oldest key, in log time."),
+    KEY_RETRIES(
+            "idempotency.retries",
+            "dsfm_idempotency_retries_total",
+            Kind.COUNTER,
+            "Retries that this node answered with a key's first result."),
+    KEY_REFUSALS(
+            "idempotency.refusals",
+            "dsfm_idempotency_refusals_total",
+            Kind.COUNTER,
+            "New keys that this node refused for lack of room."),
     SUBSCRIBERS("stream.subscribers", "dsfm_stream_subscribers", Kind.GAUGE, "Subscribers to the result stream."),
     STREAM_GAPS("stream.gaps", "dsfm_stream_gaps_total", Kind.COUNTER, "Gaps in the retained results."),
     STREAM_OLDEST(

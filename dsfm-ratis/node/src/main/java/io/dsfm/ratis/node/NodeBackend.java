@@ -9,6 +9,7 @@ import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.gateway.NodeService;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.RefusedException;
@@ -75,6 +76,7 @@ final class NodeBackend implements NodeService {
     private final BackupSender backups;
     private final Shadows shadows;
     private final LogCompatibility compatibility;
+    private final KeySupport keySupport;
     private final JoinCoordinator join;
     private final StopNotices stopNotices;
     private final OwnerCache owners = new OwnerCache();
@@ -97,6 +99,7 @@ final class NodeBackend implements NodeService {
         this.statusReader = statusReader;
         this.backups = backups;
         this.compatibility = compatibility;
+        this.keySupport = parts.keySupport;
         this.join = parts.join;
         this.stopNotices = parts.stopNotices;
     }
@@ -112,6 +115,7 @@ final class NodeBackend implements NodeService {
                 .setSpecificationVersion(versions.version())
                 .setMaxFrameBytes(WireProtocol.clientFrameBytes(config.limits().inputBytes()))
                 .setMaxInputBytes(config.limits().inputBytes())
+                .setSupportsKeys(true)
                 .setLeader(leader())
                 .addAllMembers(directory.all())
                 .build();
@@ -136,11 +140,29 @@ final class NodeBackend implements NodeService {
         int taken = 0;
         while (taken < requests.size()
                 && leadership.accepts(level(requests.get(taken)))
+                && (!hasKey(requests.get(taken)) || keySupport.isSupported())
                 && inputPath.offer(pending(requests.get(taken), sender, sink))) {
             taken++;
         }
         inputPath.drain();
         return taken;
+    }
+
+    @Override
+    public @Nullable String whyNoKeys() {
+        return log.isLeaderReady() ? keySupport.refusal() : null;
+    }
+
+    private static boolean hasKey(Submit request) {
+        return !request.getSkip() && !request.getIdempotencyKey().isEmpty();
+    }
+
+    private static @Nullable RequestKey key(Submit request, OutcomeSink sink) {
+        if (!hasKey(request)) {
+            return null;
+        }
+        String owner = request.getKeyOwner().isEmpty() ? sink.keyOwner() : request.getKeyOwner();
+        return RequestKey.of(owner, request.getIdempotencyKey());
     }
 
     /** The connection's sender as recorded in the log; omitted until every member can read it. */
@@ -161,7 +183,8 @@ final class NodeBackend implements NodeService {
                         0,
                         input.size(),
                         level(request),
-                        sender),
+                        sender,
+                        key(request, sink)),
                 input,
                 sink);
     }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.input.InputPath;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,7 @@ final class NodeMetrics {
         JvmMetrics.register(parts.metrics);
         NodeMetrics metrics = new NodeMetrics(parts.metrics);
         metrics.ofExecution(parts.execution);
+        metrics.ofKeys(() -> parts.execution.mostAdvanced().progress().keys());
         metrics.ofDigests(parts.digests, parts.execution.instances());
         metrics.ofShadows(parts.shadows, parts.execution);
         metrics.ofInputPath(parts.inputPath);
@@ -78,6 +81,14 @@ final class NodeMetrics {
             register("instance.fallbacks." + name, instance::fallbacks);
             register("instance.behind." + name, () -> execution.behind(instance));
         }
+    }
+
+    private void ofKeys(Supplier<KeyUsage> usage) {
+        register("idempotency.keys", () -> usage.get().keys());
+        register("idempotency.bytes", () -> usage.get().bytes());
+        register("idempotency.protectedBytes", () -> usage.get().protectedBytes());
+        register("idempotency.maxBytes", () -> usage.get().limits().bytesMax());
+        register("idempotency.oldestMillis", () -> usage.get().oldestAgeNanos() / 1_000_000);
     }
 
     private void ofDigests(DigestSchedule digests, List<Instance> instances) {

@@ -2,7 +2,9 @@ package io.dsfm.ratis.node;
 
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
@@ -49,6 +51,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,6 +92,7 @@ final class NodeParts {
     final LeaderChangeCounter leaderChanges = new LeaderChangeCounter();
     final InputPath inputPath;
     final Readiness readiness;
+    final KeySupport keySupport;
     final StopNotices stopNotices = new StopNotices();
 
     private final StoredState stored;
@@ -182,6 +186,7 @@ final class NodeParts {
                 config.limits(),
                 level == ReleaseLevel.COMMITTED,
                 settings(),
+                keyLimits(),
                 log,
                 view,
                 clock::now,
@@ -189,6 +194,13 @@ final class NodeParts {
                 leadership::refusal,
                 metrics,
                 fatal);
+        keySupport = new KeySupport(
+                directory,
+                () -> Stream.concat(otherMembers().stream(), peers.changes().adding().stream())
+                        .toList(),
+                surroundings.network()::knowsKeys,
+                surroundings.network()::isConnected,
+                () -> view.progress().keys().isUsed());
 
         // Periodic tasks
         NodeTls tls = surroundings.tls();
@@ -222,15 +234,10 @@ final class NodeParts {
                 ordinal -> instances.get(ordinal).profile().label());
         StreamAgent stream =
                 new StreamAgent(config.stream(), StoredState.resultsDirectory(stored.directory()), System::nanoTime);
+        ResultPublisher publisher = new ResultPublisher(stream);
+        publisher.register(metrics);
         ReleaseAgent release = new ReleaseAgent(
-                instances,
-                feed,
-                rules,
-                alarm,
-                new ResultPublisher(stream),
-                System::nanoTime,
-                recovery::acknowledge,
-                fatal);
+                instances, feed, rules, alarm, publisher, System::nanoTime, recovery::acknowledge, fatal);
         release.settings(settings());
         LeadLimit leadLimit = new LeadLimit(
                 instances,
@@ -243,6 +250,20 @@ final class NodeParts {
         FlushDelay flushes =
                 isCommitted ? FlushDelay.NONE : new FlushDelay(config.timeouts().flushPause());
         return new Execution(instances, feed, release, alarm, stream, leadLimit, flushes, isCommitted);
+    }
+
+    /** Returns the ids of the group's other members. */
+    List<String> otherMembers() {
+        return members.list()
+                .all()
+                .map(NodeConfig.Member::node)
+                .filter(node -> !node.equals(config.node()))
+                .toList();
+    }
+
+    private KeyLimits keyLimits() {
+        Idempotency keys = config.sessions().idempotency();
+        return new KeyLimits(keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes());
     }
 
     private Settings settings() {
@@ -282,6 +303,7 @@ final class NodeParts {
 
         peers.start(() -> {
             readiness.run();
+            keySupport.remember();
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
                 versions.run();
                 housekeeping.run();

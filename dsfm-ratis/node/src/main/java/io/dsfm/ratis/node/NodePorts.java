@@ -159,12 +159,7 @@ final class NodePorts {
     private static LogCompatibility compatibility(NodeParts parts) {
         return new LogCompatibility(
                 parts.join::excludesLegacyNodes,
-                () -> parts.members
-                        .list()
-                        .all()
-                        .map(NodeConfig.Member::node)
-                        .filter(node -> !node.equals(parts.config.node()))
-                        .toList(),
+                parts::otherMembers,
                 parts.surroundings.network()::isIntroduced,
                 () -> parts.execution.mostAdvanced().progress().hasOwners());
     }

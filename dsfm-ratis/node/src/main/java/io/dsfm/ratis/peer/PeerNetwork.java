@@ -34,6 +34,11 @@ public interface PeerNetwork extends AutoCloseable {
         return Optional.of(true);
     }
 
+    /** Like {@link #knowsChanges}, for idempotency keys. */
+    default Optional<Boolean> knowsKeys(String node) {
+        return Optional.of(true);
+    }
+
     /**
      * Whether the nodes that were running and calling this node when it started have had their handshakes processed. A node
      * must not bootstrap a group before that, because its configuration may omit them.

@@ -3,6 +3,7 @@ package io.dsfm.ratis.core;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the batch of one log entry, input by input. */
 final class Batches {
@@ -19,6 +20,17 @@ final class Batches {
     }
 
     Batches submit(long clientId, long sessionId, long number, long acknowledgedThrough, byte[] input, Owner owner) {
+        return submit(clientId, sessionId, number, acknowledgedThrough, input, owner, null);
+    }
+
+    Batches submit(
+            long clientId,
+            long sessionId,
+            long number,
+            long acknowledgedThrough,
+            byte[] input,
+            Owner owner,
+            @Nullable RequestKey key) {
         int offset = bytes.size();
         bytes.writeBytes(input);
         return add(new Input.Submit(
@@ -30,7 +42,8 @@ final class Batches {
                 offset,
                 input.length,
                 ReleaseLevel.LOCAL,
-                owner));
+                owner,
+                key));
     }
 
     Batches skip(long clientId, long sessionId, long number) {

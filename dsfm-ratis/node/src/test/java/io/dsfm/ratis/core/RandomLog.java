@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Makes logs of all kinds of inputs, in half of them with senders: most of them what well-behaved clients send, with resent, reused, skipped, early and
+ * Makes logs of all kinds of inputs, in half of them with senders, in most with idempotency keys: most of them what well-behaved clients send, with resent, reused, skipped, early and
  * late requests, takeovers, expired sessions, stale timer firings, a clock that jumps both ways. A {@link SequentialModel}
  * executes along, so that the next inputs make sense; it says what is expected.
  */
@@ -16,6 +16,7 @@ final class RandomLog {
 
     private final Random random;
     private final boolean hasOwners;
+    private final boolean hasKeys;
     private final SequentialModel model = new SequentialModel();
     private long index;
     private long term = 1;
@@ -24,6 +25,7 @@ final class RandomLog {
     RandomLog(Random random) {
         this.random = random;
         hasOwners = random.nextBoolean();
+        hasKeys = random.nextInt(3) > 0;
     }
 
     /** An entry, and what is to come of it. */
@@ -65,6 +67,10 @@ final class RandomLog {
                     1 + random.nextInt(12),
                     20 + random.nextInt(300),
                     1 + random.nextInt(5))));
+        } else if (choice < 23 && hasKeys) {
+            int least = 1 + random.nextInt(150);
+            batch.add(new Input.ChangeKeyLimits(
+                    new KeyLimits(least, least + random.nextInt(600), 1 + random.nextInt(1_500))));
         } else {
             addSubmit(batch, client, session == null ? new SequentialModel.ModelSession() : session, owner);
         }
@@ -91,6 +97,10 @@ final class RandomLog {
         long sessionId = session.id - random.nextInt(30) / 29;
         if (random.nextInt(15) == 0) {
             batch.skip(client, sessionId, number, owner);
+        } else if (hasKeys && random.nextInt(3) == 0) {
+            int key = random.nextInt(25);
+            // Only a few hash buckets, so that their chains are long.
+            batch.submit(client, sessionId, number, 0, input(0, key), owner, new RequestKey(key % 3, key));
         } else {
             long acknowledged = random.nextInt(3) == 0 ? number - random.nextInt(8) : 0;
             batch.submit(client, sessionId, number, acknowledged, input(client, number), owner);

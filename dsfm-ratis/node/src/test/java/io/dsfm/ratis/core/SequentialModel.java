@@ -6,20 +6,29 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of sessions and timers once more, written down without care for speed: maps, and a look at all of them
+ * The rules of sessions, keys and timers once more, written down without care for speed: maps, and a look at all of them
  * whenever something is to be found. What it says of a log is text, one line for each outcome.
  */
 final class SequentialModel {
 
     /** What a client was answered. */
-    record ModelAnswer(long index, long sequence, long timestampNanos, String input, String output, long bytes) {}
+    record ModelAnswer(
+            long index,
+            long sequence,
+            long timestampNanos,
+            String input,
+            String output,
+            long bytes,
+            OutcomeKind whenResent) {}
 
     /** A client's session. */
     static final class ModelSession {
@@ -38,6 +47,8 @@ final class SequentialModel {
     final Map<Long, Long> deadlines = new HashMap<>();
     private final Counters machine = new Counters.InTree();
     private Settings settings = Settings.INITIAL;
+    private final LinkedHashMap<RequestKey, ModelAnswer> keys = new LinkedHashMap<>();
+    private KeyLimits keyLimits = KeyLimits.INITIAL;
     private long sessionsOpened;
     private long sessionsClosed;
     private long sequence;
@@ -50,6 +61,7 @@ final class SequentialModel {
         index = batch.index();
         nowNanos = Math.max(nowNanos, batch.timestampNanos());
         sessions.values().removeIf(session -> session.heardNanos + settings.sessionTimeoutNanos() < nowNanos);
+        expireKeys();
         for (Input input : batch.inputs()) {
             if (input instanceof Input.Submit submit) {
                 lines.add(submit(submit, batch.bytes()));
@@ -69,9 +81,40 @@ final class SequentialModel {
                 fire(fire, lines);
             } else if (input instanceof Input.ChangeSettings change) {
                 settings = change.settings();
+            } else if (input instanceof Input.ChangeKeyLimits change) {
+                keyLimits = change.limits();
+                expireKeys();
             }
         }
         return lines;
+    }
+
+    private void expireKeys() {
+        keys.values().removeIf(first -> first.timestampNanos() + keyLimits.retentionNanos() < nowNanos);
+        for (RequestKey key : List.copyOf(keys.keySet())) {
+            if (keyBytes(first -> true) > keyLimits.bytesMax() && !isProtected(keys.get(key))) {
+                keys.remove(key);
+            }
+        }
+    }
+
+    private boolean isProtected(ModelAnswer first) {
+        return first.timestampNanos() + keyLimits.minRetentionNanos() >= nowNanos;
+    }
+
+    private long keyBytes(Predicate<ModelAnswer> counts) {
+        return keys.values().stream()
+                .filter(counts)
+                .mapToLong(first -> 88 + first.bytes())
+                .sum();
+    }
+
+    private OutcomeKind kindOfKeyed(RequestKey key, String input) {
+        ModelAnswer first = keys.get(key);
+        if (first != null) {
+            return first.input().equals(input) ? OutcomeKind.KEY_REPEATED : OutcomeKind.KEY_REUSED;
+        }
+        return keyBytes(this::isProtected) < keyLimits.bytesMax() ? OutcomeKind.EXECUTED : OutcomeKind.KEY_TABLE_FULL;
     }
 
     private String submit(Input.Submit submit, byte[] bytes) {
@@ -91,16 +134,20 @@ final class SequentialModel {
         byte[] input = new byte[submit.length()];
         System.arraycopy(bytes, submit.offset(), input, 0, input.length);
         OutcomeKind kind = kind(submit, session, Hex.of(input));
-        if (kind == OutcomeKind.EXECUTED || kind == OutcomeKind.SKIPPED && submit.requestNumber() > session.last) {
+        if (kind == OutcomeKind.EXECUTED && submit.key() != null) {
+            kind = kindOfKeyed(submit.key(), Hex.of(input));
+        }
+        if (submit.requestNumber() == session.last + 1) {
             session.last = submit.requestNumber();
-            session.answers.put(session.last, answer(submit, input));
+            session.answers.put(session.last, answer(kind, submit, input));
             while (session.answers.size() > settings.answersKept()
                     || session.answers.size() > 1 && sum(session, ModelAnswer::bytes) > settings.answerBytesKept()) {
                 session.answers.pollFirstEntry();
             }
         }
-        boolean isAnswered =
-                kind == OutcomeKind.EXECUTED || kind == OutcomeKind.SKIPPED || kind == OutcomeKind.REPEATED;
+        boolean isAnswered = kind != OutcomeKind.OUT_OF_ORDER
+                && kind != OutcomeKind.ANSWER_FORGOTTEN
+                && kind != OutcomeKind.NUMBER_REUSED;
         return line(
                 kind,
                 submit.clientId(),
@@ -125,19 +172,26 @@ final class SequentialModel {
         if (before == null) {
             return OutcomeKind.ANSWER_FORGOTTEN;
         } else if (before.sequence() == 0) {
-            return OutcomeKind.SKIPPED;
+            return before.whenResent();
         }
         return submit.skip() || before.input().equals(input) ? OutcomeKind.REPEATED : OutcomeKind.NUMBER_REUSED;
     }
 
-    private ModelAnswer answer(Input.Submit submit, byte[] input) {
-        if (submit.skip()) {
-            return new ModelAnswer(index, 0, nowNanos, "", "", 0);
+    private ModelAnswer answer(OutcomeKind kind, Input.Submit submit, byte[] input) {
+        if (kind == OutcomeKind.KEY_REPEATED) {
+            return keys.get(submit.key());
+        } else if (kind != OutcomeKind.EXECUTED) {
+            return new ModelAnswer(index, 0, nowNanos, "", "", 0, kind);
         }
         sequence++;
         Recorder recorder = new Recorder(submit.clientId());
         machine.execute(recorder, ByteBuffer.wrap(input), recorder);
-        return new ModelAnswer(index, sequence, nowNanos, Hex.of(input), recorder.text(), recorder.bytes);
+        ModelAnswer answer = new ModelAnswer(
+                index, sequence, nowNanos, Hex.of(input), recorder.text(), recorder.bytes, OutcomeKind.REPEATED);
+        if (submit.key() != null) {
+            keys.put(submit.key(), answer);
+        }
+        return answer;
     }
 
     private void close(Input.CloseSession close) {
@@ -193,7 +247,8 @@ final class SequentialModel {
             sequence++;
             Recorder recorder = new Recorder(InputContext.NO_CLIENT);
             machine.onTimer(recorder, due, recorder);
-            ModelAnswer answer = new ModelAnswer(index, sequence, nowNanos, "", recorder.text(), recorder.bytes);
+            ModelAnswer answer = new ModelAnswer(
+                    index, sequence, nowNanos, "", recorder.text(), recorder.bytes, OutcomeKind.TIMER_FIRED);
             lines.add(line(OutcomeKind.TIMER_FIRED, InputContext.NO_CLIENT, due, 0, 0, answer));
         }
     }
@@ -232,7 +287,7 @@ final class SequentialModel {
                 outcome.correlationId());
         return answer == null
                 ? line
-                : line + answer(answer.index(), answer.sequence(), answer.timestampNanos(), output(answer));
+                : line + answer(answer.resultIndex(), answer.sequence(), answer.timestampNanos(), output(answer));
     }
 
     private static String output(Response answer) {

@@ -97,9 +97,10 @@ class SessionTableTest {
 
     private long readAnew() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        table.writeTo(new DataOutputStream(bytes));
+        SnapshotFormat format = SnapshotFormat.oldestFor(table.hasOwners(), false);
+        table.writeTo(new DataOutputStream(bytes), format);
         SessionTable other = new SessionTable(new UndoLog());
-        other.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())), table.hasOwners());
+        other.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())), format);
         return other.digest();
     }
 }

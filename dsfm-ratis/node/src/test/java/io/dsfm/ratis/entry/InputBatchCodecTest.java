@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.core.Settings;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -98,6 +100,26 @@ final class InputBatchCodecTest {
         assertThat(InputBatchCodec.decode(1, INDEX, bytes).inputs())
                 .extracting(Input::owner)
                 .containsExactly(owner, owner, Owner.NONE, owner);
+    }
+
+    @Test
+    void anIdempotencyKeyStandsBeforeTheSender() {
+        RequestKey key = RequestKey.of("alice", "k");
+        Input limits = new Input.ChangeKeyLimits(new KeyLimits(5, 6, 7));
+        Input keyed = new Input.Submit(1, 2, 3, 4, false, 0, 1, ReleaseLevel.LOCAL, new Owner(8, 9), key);
+
+        byte[] bytes = encode(17, List.of(limits, keyed), new byte[] {0x55});
+
+        assertThat(java.util.HexFormat.of().formatHex(bytes))
+                .isEqualTo("01" + "0000000000000011" + "00000002"
+                        + "09" + "0000000000000005" + "0000000000000006" + "0000000000000007"
+                        + "08" + "1be440eb34bf6a96c80d565b227ea3ba"
+                        + "07" + "0000000000000008" + "0000000000000009"
+                        + "01" + "0000000000000001" + "0000000000000002" + "0000000000000003" + "0000000000000004"
+                        + "00" + "00000001" + "55");
+        List<Input> decoded = InputBatchCodec.decode(1, INDEX, bytes).inputs();
+        assertThat(decoded.get(0)).isEqualTo(limits);
+        assertThat(((Input.Submit) decoded.get(1)).key()).isEqualTo(key);
     }
 
     @Test

@@ -44,7 +44,7 @@ final class ConnectionTest {
                         budget,
                         new GatewayMetrics(new MetricRegistry(), new AtomicInteger(), budget),
                         new RateLimitedWarning()),
-                new SubmitGate(1 << 10),
+                new SubmitGate(1 << 10, request -> null),
                 new AccessGuard(new Denials(new MetricRegistry())));
         List<Integer> ran = Collections.synchronizedList(new ArrayList<>(tasks));
         AtomicInteger next = new AtomicInteger();

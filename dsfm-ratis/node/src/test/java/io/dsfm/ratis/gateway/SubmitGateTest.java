@@ -16,7 +16,7 @@ class SubmitGateTest {
     private static final Refusal BUSY =
             Refusal.newBuilder().setReason(RefusalReason.BUSY).build();
 
-    private final SubmitGate gate = new SubmitGate(10);
+    private final SubmitGate gate = new SubmitGate(10, request -> null);
 
     @BeforeEach
     void meetClients() {

@@ -213,6 +213,11 @@ final class Partition {
             }
 
             @Override
+            public Optional<Boolean> knowsKeys(String node) {
+                return earlier.contains(node) ? Optional.of(false) : network.knowsKeys(node);
+            }
+
+            @Override
             public String refusal(String node) {
                 return network.refusal(node);
             }

@@ -356,7 +356,7 @@ final class TestGroup implements AutoCloseable {
         partition.welcome(node);
     }
 
-    /** This node is taken for one of a version that does not know changes of members. */
+    /** This node is taken for one of a version that knows neither changes of members nor idempotency keys. */
     void makeEarlier(String node) {
         partition.makeEarlier(node);
     }

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.entry.InputBatchCodec;
@@ -52,6 +53,7 @@ public final class InputPath {
     private final NodeConfig.Limits limits;
     private final boolean resultsWaitForCommit;
     private final Settings settings;
+    private final KeyLimits keyLimits;
     private final LogWriter log;
     private final ExecutionView execution;
     private final LongSupplier logTime;
@@ -63,6 +65,7 @@ public final class InputPath {
     private final TimerTrigger timers;
     private final Checkpoints checkpoints;
     private final InFlightInput settingsChange = new InFlightInput();
+    private final InFlightInput keyLimitsChange = new InFlightInput();
     private final BooleanSupplier hasInputs = this::hasInputs;
 
     private final MpscAtomicArrayQueue<PendingInput> waiting;
@@ -80,6 +83,7 @@ public final class InputPath {
      *
      * @param resultsWaitForCommit whether the group's release level is {@code committed}
      * @param settings appended to the log whenever they differ from the replicated settings
+     * @param keyLimits likewise, but only in a group that uses idempotency keys
      * @param logTime the timestamp for entries, in nanoseconds since the epoch
      * @param nanoClock a monotonic clock
      * @param refusals explains to a client why its input was refused
@@ -88,6 +92,7 @@ public final class InputPath {
             NodeConfig.Limits limits,
             boolean resultsWaitForCommit,
             Settings settings,
+            KeyLimits keyLimits,
             LogWriter log,
             ExecutionView execution,
             LongSupplier logTime,
@@ -98,6 +103,7 @@ public final class InputPath {
         this.limits = limits;
         this.resultsWaitForCommit = resultsWaitForCommit;
         this.settings = settings;
+        this.keyLimits = keyLimits;
         this.log = log;
         this.execution = execution;
         this.logTime = logTime;
@@ -199,7 +205,9 @@ public final class InputPath {
             return false;
         }
         addLeaderInputs(batch);
+        int firstWaiting = batch.size();
         addWaitingInputs(batch);
+        addKeyLimits(batch, firstWaiting);
         if (batch.isEmpty()) {
             return false;
         }
@@ -235,6 +243,25 @@ public final class InputPath {
         if (!batch.isEmpty() || !waiting.isEmpty()) { // a checkpoint never gets an entry of its own
             checkpoints.addIfDue(batch, execution.released());
         }
+    }
+
+    /** Puts the limits ahead of the waiting inputs. A log without keys gets none, so that older versions can read it. */
+    private void addKeyLimits(List<PendingInput> batch, int firstWaiting) {
+        Progress reached = execution.progress();
+        if (!reached.keys().limits().equals(keyLimits)
+                && (reached.keys().isUsed() || hasKey(batch))
+                && keyLimitsChange.tryBegin(reached.index())) {
+            batch.add(firstWaiting, PendingInput.own(new Input.ChangeKeyLimits(keyLimits)));
+        }
+    }
+
+    private static boolean hasKey(List<PendingInput> batch) {
+        for (int i = 0; i < batch.size(); i++) {
+            if (batch.get(i).input() instanceof Input.Submit submit && submit.key() != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Fills the batch up to the entry limits, but always adds at least one waiting input. */
@@ -318,6 +345,8 @@ public final class InputPath {
             } else if (input instanceof Input.ChangeSettings) {
                 settingsChange.end(appended.index());
                 mayBeDueAgain = true;
+            } else if (input instanceof Input.ChangeKeyLimits) {
+                keyLimitsChange.end(appended.index());
             }
         }
         inFlight.decrementAndGet();

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.SnapshotHeader;
@@ -17,6 +18,7 @@ import io.dsfm.ratis.core.SnapshotHeader;
  * @param sessions the number of open sessions
  * @param settings the replicated settings in effect
  * @param hasOwners whether any client id has ever had an owner
+ * @param keys the size and limits of the table of idempotency keys
  * @param version the application's specification version
  */
 public record Progress(
@@ -30,6 +32,7 @@ public record Progress(
         int sessions,
         Settings settings,
         boolean hasOwners,
+        KeyUsage keys,
         int version) {
 
     static Progress of(Replica replica) {
@@ -44,6 +47,7 @@ public record Progress(
                 replica.sessionCount(),
                 replica.settings(),
                 replica.hasOwners(),
+                replica.keyUsage(),
                 replica.version());
     }
 
@@ -64,6 +68,7 @@ public record Progress(
                 0,
                 Settings.INITIAL,
                 false,
+                KeyUsage.NONE,
                 version);
     }
 }

@@ -19,7 +19,9 @@ final class OutcomePublisher {
         Outcome.Builder builder = header(outcome).setProvisional(isProvisional);
         Response answer = outcome.response();
         if (answer != null) {
-            builder.setIndex(answer.index()).setSequence(answer.sequence()).setTimestampNanos(answer.timestampNanos());
+            builder.setIndex(answer.resultIndex())
+                    .setSequence(answer.sequence())
+                    .setTimestampNanos(answer.timestampNanos());
         }
         if (outcome.kind() == io.dsfm.ratis.core.OutcomeKind.OUT_OF_ORDER) {
             builder.setExpectedRequestNumber(outcome.detail());
@@ -33,7 +35,7 @@ final class OutcomePublisher {
         Outcome.Builder builder = header(outcome).setSettlement(settlement);
         Response answer = outcome.response();
         if (answer != null) {
-            builder.setIndex(answer.index()).setSequence(answer.sequence());
+            builder.setIndex(answer.resultIndex()).setSequence(answer.sequence());
         }
         return builder.build();
     }
@@ -60,13 +62,15 @@ final class OutcomePublisher {
 
     private static OutcomeKind kind(io.dsfm.ratis.core.OutcomeKind kind) {
         return switch (kind) {
-            case EXECUTED, REPEATED -> OutcomeKind.EXECUTED;
+            case EXECUTED, REPEATED, KEY_REPEATED -> OutcomeKind.EXECUTED;
             case SKIPPED -> OutcomeKind.SKIPPED;
             case ANSWER_FORGOTTEN -> OutcomeKind.ANSWER_FORGOTTEN;
             case OUT_OF_ORDER -> OutcomeKind.OUT_OF_ORDER;
             case SESSION_EXPIRED -> OutcomeKind.SESSION_EXPIRED;
             case SESSION_SUPERSEDED -> OutcomeKind.SESSION_SUPERSEDED;
             case NUMBER_REUSED -> OutcomeKind.NUMBER_REUSED;
+            case KEY_REUSED -> OutcomeKind.KEY_REUSED;
+            case KEY_TABLE_FULL -> OutcomeKind.KEY_TABLE_FULL;
             case TIMER_FIRED, SESSION_OPENED, SESSIONS_FULL, FOREIGN_CLIENT ->
                 throw new IllegalArgumentException("not the outcome of a request: kind=" + kind);
         };

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.release;
 
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.core.Owner;
@@ -32,6 +34,8 @@ public final class ResultPublisher implements ReleaseEffects {
     private final ClientSinks sinks = new ClientSinks();
     private final Set<OutcomeSink> unflushed = new LinkedHashSet<>();
     private final StreamAgent stream;
+    private final Counter keyRetries = new Counter();
+    private final Counter keyRefusals = new Counter();
     private Settings settings = Settings.INITIAL;
     private long finalSequence;
     private long finalChainDigest = Digest64.EMPTY;
@@ -40,6 +44,12 @@ public final class ResultPublisher implements ReleaseEffects {
 
     public ResultPublisher(StreamAgent stream) {
         this.stream = stream;
+    }
+
+    /** Registers the counters for idempotency keys. */
+    public void register(MetricRegistry registry) {
+        registry.register("idempotency.retries", keyRetries);
+        registry.register("idempotency.refusals", keyRefusals);
     }
 
     @Override
@@ -52,6 +62,11 @@ public final class ResultPublisher implements ReleaseEffects {
         OutcomeSink sink = sinks.find(outcome.clientId(), outcome.owner());
         if (sink == null || outcome.kind() == OutcomeKind.TIMER_FIRED) {
             return;
+        }
+        if (outcome.kind() == OutcomeKind.KEY_REPEATED) {
+            keyRetries.inc();
+        } else if (outcome.kind() == OutcomeKind.KEY_TABLE_FULL) {
+            keyRefusals.inc();
         }
         switch (outcome.kind()) {
             case SESSION_OPENED ->

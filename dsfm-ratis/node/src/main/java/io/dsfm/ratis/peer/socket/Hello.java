@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
  * @param knowsChanges whether it supports membership changes
  * @param addresses its addresses for clients
  * @param claim how firmly its group claims the receiver
+ * @param knowsKeys whether it supports idempotency keys
  */
 record Hello(
         String group,
@@ -35,7 +36,8 @@ record Hello(
         long identity,
         boolean knowsChanges,
         ClientAddresses addresses,
-        Claim claim) {
+        Claim claim,
+        boolean knowsKeys) {
 
     /** An omitted value, which matches any other. */
     static final String UNKNOWN = "";
@@ -62,7 +64,8 @@ record Hello(
                 identity,
                 false,
                 ClientAddresses.UNKNOWN,
-                Claim.IMPLIED);
+                Claim.IMPLIED,
+                false);
     }
 
     /** The hello of a node that sends no {@link Introduction}. */
@@ -72,7 +75,17 @@ record Hello(
 
     Hello with(ClientAddresses own) {
         return new Hello(
-                group, from, to, membersDigest, application, specificationVersion, identity, knowsChanges, own, claim);
+                group,
+                from,
+                to,
+                membersDigest,
+                application,
+                specificationVersion,
+                identity,
+                knowsChanges,
+                own,
+                claim,
+                knowsKeys);
     }
 
     byte[] encode() {
@@ -95,6 +108,7 @@ record Hello(
             out.writeUTF(addresses.external());
             out.writeLong(claim.sinceMillis());
             out.writeBoolean(claim.hasLeader());
+            out.writeBoolean(knowsKeys);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -127,6 +141,7 @@ record Hello(
         ClientAddresses addresses =
                 in.available() > 0 ? new ClientAddresses(in.readUTF(), in.readUTF()) : ClientAddresses.UNKNOWN;
         Claim claim = in.available() > 0 ? new Claim(in.readLong(), in.readBoolean()) : Claim.IMPLIED;
+        boolean knowsKeys = in.available() > 0 && in.readBoolean();
         return new Hello(
                 group,
                 from,
@@ -137,7 +152,8 @@ record Hello(
                 identity,
                 knowsChanges,
                 addresses,
-                claim);
+                claim,
+                knowsKeys);
     }
 
     private static IOException unknown(int magic, ProtocolRange spoken) {

@@ -74,6 +74,7 @@ final class HelloCheck {
                 self.identity().getAsLong(),
                 true,
                 address.addresses(),
-                self.claims().claimOn(address.to()));
+                self.claims().claimOn(address.to()),
+                true);
     }
 }

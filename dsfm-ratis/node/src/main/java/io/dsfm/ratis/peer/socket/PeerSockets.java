@@ -74,6 +74,8 @@ public final class PeerSockets implements PeerNetwork {
     private final Map<String, AcceptedPeer> connected = new ConcurrentHashMap<>();
     /** Whether each peer supports membership changes, according to its hello. */
     private final Map<String, Boolean> supportsChanges = new ConcurrentHashMap<>();
+    /** Whether each peer supports idempotency keys, according to its hello. */
+    private final Map<String, Boolean> supportsKeys = new ConcurrentHashMap<>();
 
     /**
      * Creates the network, which is inactive until started.
@@ -161,6 +163,7 @@ public final class PeerSockets implements PeerNetwork {
     private void onWelcome(Hello hello, AcceptedPeer peer) {
         String from = hello.from();
         supportsChanges.put(from, hello.knowsChanges());
+        supportsKeys.put(from, hello.knowsKeys());
         declared.put(from, hello.addresses());
         firstCallers.onWelcome(peer.channel());
         if (hello.knowsChanges()) {
@@ -182,6 +185,11 @@ public final class PeerSockets implements PeerNetwork {
     @Override
     public Optional<Boolean> knowsChanges(String node) {
         return Optional.ofNullable(supportsChanges.get(node));
+    }
+
+    @Override
+    public Optional<Boolean> knowsKeys(String node) {
+        return Optional.ofNullable(supportsKeys.get(node));
     }
 
     @Override

@@ -6,7 +6,11 @@ import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.KeyLimits;
+import io.dsfm.ratis.core.KeyUsage;
+import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.core.Watermark;
@@ -37,6 +41,7 @@ final class InputPathTest implements LogWriter {
     private int ended;
     private long logTime = 1;
     private long nanos;
+    private KeyLimits keyLimits = KeyLimits.INITIAL;
     private Released released = new Released(0, 0, 0, Watermark.NONE, 0, 0);
     private byte[] lastEntry = {};
     private Progress mostAdvanced = progress(1, Versions.ANY);
@@ -214,7 +219,7 @@ final class InputPathTest implements LogWriter {
     @Test
     void noTimerFiresBeforeTheLogSaysWhichVersionRuns() {
         InputPath path = path(true);
-        mostAdvanced = new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, 2);
+        mostAdvanced = new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, KeyUsage.NONE, 2);
         level = null;
         assertThat(path.doWork()).isFalse();
 
@@ -226,6 +231,24 @@ final class InputPathTest implements LogWriter {
                 .hasAtLeastOneElementOfType(Input.FireTimers.class);
     }
 
+    @Test
+    void theLimitsForKeysEnterTheLogJustAheadOfTheFirstKey() {
+        keyLimits = new KeyLimits(1, 2, 3);
+        InputPath path = path(false);
+        path.offer(input(1, 0));
+        assertThat(path.doWork()).isTrue();
+        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs())
+                .doesNotHaveAnyElementsOfTypes(Input.ChangeKeyLimits.class);
+
+        path.offer(PendingInput.own(
+                new Input.Submit(1, 1, 2, 0, false, 0, 0, ReleaseLevel.LOCAL, Owner.NONE, new RequestKey(1, 2))));
+
+        assertThat(path.doWork()).isTrue();
+        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs())
+                .hasSize(2)
+                .startsWith(new Input.ChangeKeyLimits(keyLimits));
+    }
+
     /** What the last entry says of versions. */
     private List<Input> versions() {
         return InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
@@ -234,7 +257,7 @@ final class InputPathTest implements LogWriter {
     }
 
     private static Progress progress(long index, int version) {
-        return new Progress(index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, version);
+        return new Progress(index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, KeyUsage.NONE, version);
     }
 
     private InputPath path(boolean answersWaitForCommit) {
@@ -242,6 +265,7 @@ final class InputPathTest implements LogWriter {
                 NodeConfig.Limits.DEFAULT,
                 answersWaitForCommit,
                 Settings.INITIAL,
+                keyLimits,
                 this,
                 new ExecutionView() {
                     @Override

@@ -77,7 +77,8 @@ final class AcceptedPeerTest {
     /** Which speaks today's protocol too, and has more to say. */
     @Test
     void welcomesANodeOfTheNextRelease() throws Exception {
-        Hello hello = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED);
+        Hello hello =
+                new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, true);
         byte[] today = hello.encode();
         byte[] next = Arrays.copyOf(today, today.length + 10);
         next[today.length - LATEST_FIELDS_BYTES - 1] = 2;

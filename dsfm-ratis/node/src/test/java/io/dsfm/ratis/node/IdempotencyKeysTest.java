@@ -1,0 +1,155 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.LedgerMachine.input;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.client.RefusedException;
+import io.dsfm.ratis.client.RefusedException.Reason;
+import io.dsfm.ratis.client.Release;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.cluster.Certificates;
+import io.dsfm.ratis.config.Idempotency;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfig.SessionLimits;
+import io.dsfm.ratis.tls.ClientTls;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Idempotency keys in real groups. */
+@Tag("slow")
+@Timeout(180)
+final class IdempotencyKeysTest {
+
+    private static final SubmitOptions KEY = SubmitOptions.DEFAULT.withIdempotencyKey("order 1");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aRetryGetsTheFirstResultAfterAFailoverAndARestartFromASnapshot() throws Exception {
+        SessionLimits small = new SessionLimits(
+                Duration.ofHours(1),
+                100,
+                100,
+                1 << 20,
+                new Idempotency(Duration.ofHours(1), Duration.ofHours(2), 64 << 10));
+        try (TestGroup group = new TestGroup(directory, "plain+other", "undoing", "plain")
+                .with(small)
+                .with(NodeConfig.Release.LOCAL)
+                .start()) {
+            Result first;
+            try (GroupClient client = group.client()) {
+                client.ready().join();
+                String old = group.awaitLeader();
+                group.stop(old); // the very first key meets a group with a member down
+                first = client.submit(input("one"), KEY).join();
+                group.start(old);
+            }
+            String leader = group.awaitLeader();
+            group.stop(leader);
+            try (GroupClient client = group.client()) {
+                assertSame(client.submit(input("one"), KEY).join(), first);
+                assertRefused(Reason.KEY_REUSED, client.submit(input("two"), KEY));
+                client.submit(input("long 70000"), KEY.withIdempotencyKey("large"))
+                        .join();
+                assertRefused(Reason.KEY_TABLE_FULL, client.submit(input("three"), KEY.withIdempotencyKey("new")));
+                Result unkeyed = client.submit(input("four"), SubmitOptions.DEFAULT.withRelease(Release.COMMITTED))
+                        .join();
+                assertThat(unkeyed.sequence()).isEqualTo(3);
+            }
+            group.digestsAt(3);
+            List<String> running = group.othersThan(leader);
+            for (String node : running) {
+                try (NodeClient admin = NodeClient.connect(
+                        group.config(node).self().clientAddress(), "test", null, TestGroup.PATIENCE)) {
+                    admin.snapshot().join();
+                }
+            }
+            running.forEach(group::stop);
+            group.startAllOf("n1", "n2", "n3");
+
+            try (GroupClient client = group.client()) {
+                assertSame(client.submit(input("one"), KEY).join(), first);
+            }
+            group.digestsAt(3);
+            assertThat(group.status(leader).getMetricsMap())
+                    .containsEntry("idempotency.keys", 2.0)
+                    .containsEntry("idempotency.maxBytes", 65_536.0);
+        }
+    }
+
+    @Test
+    void keysAreRefusedWhileAMemberIsTooOldAndTheSessionGoesOn() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain")) {
+            group.makeEarlier("n2"); // it does not stand for election either
+            try (GroupClient client = group.start().client()) {
+                client.submit(input("one")).join();
+                CompletableFuture<Result> keyed = client.submit(input("two"), KEY);
+                CompletableFuture<Result> next = client.submit(input("three"));
+
+                assertThat(next.join().sequence()).isEqualTo(2);
+                // Indeterminate rather than refused if the leader changed meanwhile.
+                assertThat(failure(keyed)).hasMessageContaining("runs an earlier version of dsfm");
+            }
+        }
+    }
+
+    @Test
+    void keysBelongToTheCertificateNameEvenWithoutPermissions() throws Exception {
+        Certificates certificates = Certificates.in(directory.resolve("tls"));
+        NodeConfig.Tls tls = certificates.node("test", "n1", NodeConfig.ClientCertificates.REQUIRED);
+        certificates.client("alice");
+        certificates.client("bob");
+        try (TestGroup group =
+                        new TestGroup(directory, "plain").withTls(node -> tls).start();
+                GroupClient alice = client(group, certificates, "alice");
+                GroupClient bob = client(group, certificates, "bob");
+                GroupClient node = client(group, certificates, "n1")) {
+            Result first = alice.submit(input("one"), KEY).join();
+
+            assertRefused(Reason.INVALID, bob.submit(input("one"), KEY.withCaller("alice")));
+            assertThat(bob.submit(input("one"), KEY).join().sequence()).isEqualTo(2);
+            assertThat(node.submit(input("one"), KEY).join().sequence()).isEqualTo(3);
+            assertSame(node.submit(input("one"), KEY.withCaller("alice")).join(), first);
+        }
+    }
+
+    private static GroupClient client(TestGroup group, Certificates certificates, String name) throws Exception {
+        return GroupClient.connect(
+                ClientOptions.builder(List.of(group.config("n1").self().clientAddress()))
+                        .deadline(TestGroup.PATIENCE)
+                        .tls(ClientTls.builder(certificates.trust())
+                                .certificate(certificates.certificate(name))
+                                .key(certificates.key(name))
+                                .build())
+                        .build());
+    }
+
+    private static void assertSame(Result retry, Result first) {
+        assertThat(retry)
+                .usingRecursiveComparison()
+                .ignoringFields("requestNumber")
+                .isEqualTo(first);
+    }
+
+    private static void assertRefused(Reason reason, CompletableFuture<Result> result) {
+        assertThat(failure(result))
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(reason));
+    }
+
+    private static Throwable failure(CompletableFuture<Result> result) {
+        return result.handle((value, failure) -> failure).join();
+    }
+}
