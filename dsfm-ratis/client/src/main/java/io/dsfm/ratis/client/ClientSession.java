@@ -308,11 +308,12 @@ final class ClientSession {
                 queue.release();
                 request.onSettled(Results.of(outcome));
             }
+            // The discarded outcome of a request with a key may have been a refusal.
             case ANSWER_FORGOTTEN ->
                 fail(
                         request,
-                        new IndeterminateException(
-                                "result is no longer kept: requestNumber=" + request.requestNumber + ", executed=yes"));
+                        new IndeterminateException("result is no longer kept: requestNumber=" + request.requestNumber
+                                + ", executed=" + (request.key.isEmpty() ? "yes" : "unknown")));
             default -> fail(request, Refusals.exception(outcome.getKind(), request.requestNumber));
         }
     }

@@ -67,7 +67,7 @@ public final class Forwarder implements AutoCloseable {
     /** Submits an input, and turns its result into the answer with {@code decoder}. */
     public CompletableFuture<Answer> submit(byte[] input, CallOptions options, Function<Result, Answer> decoder) {
         Duration patience = patience(options.timeout());
-        String caller = options.key() == null ? "" : options.caller().name();
+        String caller = options.key() == null ? "" : options.caller().keyOwner();
         SubmitOptions submit = new SubmitOptions(options.release(), patience, options.key(), caller);
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         new Submit(input, submit, System.nanoTime() + patience.toNanos(), decoder, answer).send(submit, true);
