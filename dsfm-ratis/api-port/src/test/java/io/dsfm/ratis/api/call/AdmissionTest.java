@@ -1,0 +1,37 @@
+package io.dsfm.ratis.api.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+final class AdmissionTest {
+
+    private final Admission admission = new Admission(2, 100);
+
+    @Test
+    void aPermitIsReturnedOnlyOnce() {
+        Admission.Permit first = admission.tryAdmit();
+        assertThat(admission.tryAdmit()).isNotNull();
+        assertThat(admission.tryAdmit()).isNull();
+
+        first.close();
+        first.close();
+
+        assertThat(admission.tryAdmit()).isNotNull();
+        assertThat(admission.tryAdmit()).isNull();
+    }
+
+    @Test
+    void callsShareOneBudgetOfBytes() {
+        Admission.Permit first = admission.tryAdmit();
+        Admission.Permit second = admission.tryAdmit();
+        assertThat(first.tryReserve(60)).isTrue();
+        assertThat(second.tryReserve(41)).isFalse();
+        assertThat(second.tryReserve(40)).isTrue();
+
+        first.close();
+
+        assertThat(first.tryReserve(1)).isFalse();
+        assertThat(admission.bytes()).isEqualTo(40);
+    }
+}
