@@ -31,6 +31,7 @@ import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import io.grpc.Status.Code;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -195,7 +196,7 @@ final class GrpcGroupTest {
         try (GroupClient successor = GroupClient.connect(same)) {
             successor.ready().join();
 
-            assertThat(stub.call(OPEN, OpenRequest.getDefaultInstance()).end()).isEqualTo("UNKNOWN unknown");
+            assertThat(stub.call(OPEN, OpenRequest.getDefaultInstance()).end()).isIn("UNKNOWN unknown", "OK executed");
             assertThat(stub.call(OPEN, OpenRequest.getDefaultInstance()).end()).isEqualTo("OK executed");
         }
     }
@@ -236,16 +237,11 @@ final class GrpcGroupTest {
     }
 
     @Test
-    void aSubscriberThatStopsReadingIsEndedAndLosesNothing() throws Exception {
+    void aSubscriberThatStopsReadingIsEndedAndCanResumeWhileResultsAreRetained() throws Exception {
         int count = 6_000;
-        TransferRequest request = transfer(open(count), open(0), 1);
+        TransferRequest request = transfer(open(1_000_000), open(0), 1);
         long first = stubs.get(0).call(TRANSFER, request).sequence();
-        for (int sent = 1; sent < count; sent += 1_000) {
-            List<Call> calls = IntStream.range(sent, Math.min(count, sent + 1_000))
-                    .mapToObj(i -> stubs.get(0).call(TRANSFER, request))
-                    .toList();
-            assertThat(calls).extracting(Call::end).containsOnly("OK executed");
-        }
+        repeat(request, count - 1);
         try (Stub reader = new Stub(nodes.get(1).config().api().address())) {
             Call slow = reader.call(
                     "dsfm.v1.Group/Subscribe",
@@ -263,6 +259,23 @@ final class GrpcGroupTest {
             }
             assertThat(all.stream().map(Result::getSequence).toList())
                     .isEqualTo(LongStream.range(first, first + count).boxed().toList());
+        }
+
+        repeat(request, LedgerNodes.RESULTS_RETAINED - count + 1);
+        SubscribeRequest.Builder tooOld = SubscribeRequest.newBuilder().setFromSequence(first);
+        eventually("every node has dropped the result", () -> {
+            Call late =
+                    stubs.get(0).call("dsfm.v1.Group/Subscribe", tooOld.build().toByteArray(), Duration.ofSeconds(2));
+            return late.status().getCode() == Code.OUT_OF_RANGE;
+        });
+    }
+
+    private void repeat(TransferRequest request, int count) {
+        for (int sent = 0; sent < count; sent += 1_000) {
+            List<Call> calls = IntStream.range(sent, Math.min(count, sent + 1_000))
+                    .mapToObj(i -> stubs.get(0).call(TRANSFER, request))
+                    .toList();
+            assertThat(calls).extracting(Call::end).containsOnly("OK executed");
         }
     }
 

@@ -17,6 +17,8 @@ final class LedgerNodes {
 
     static final StateMachineProvider LEDGER = Services.variant(Ledger.class, "heap");
 
+    static final int RESULTS_RETAINED = 6_100;
+
     private LedgerNodes() {}
 
     static List<NodeConfig> configs(Path directory, int nodes) {
@@ -43,7 +45,7 @@ final class LedgerNodes {
                             NodeConfig.Limits.DEFAULT,
                             NodeConfig.Snapshots.DEFAULT,
                             NodeConfig.SessionLimits.DEFAULT)
-                    .with(new NodeConfig.Stream(16_384, 32 << 20, 16, 0, Duration.ofSeconds(1)))
+                    .with(new NodeConfig.Stream(RESULTS_RETAINED, 32 << 20, 16, 0, Duration.ofSeconds(1)))
                     .withApi(Api.at(free.get(3 * i + 2))));
         }
         return configs;
