@@ -94,6 +94,11 @@ public interface TextFormat {
     default String syntax() {
         return "inputs and queries are bytes in hexadecimal digits, such as 00ff7a";
     }
+
+    /** Describes the part of the {@link #syntax} that helps to correct a text that could not be parsed. */
+    default String syntaxOf(String text) {
+        return syntax();
+    }
 }
 
 final class Hexadecimal {

@@ -73,12 +73,12 @@ final class QueryCommand extends GroupCommand {
     }
 
     private byte[] parse(TextFormat format) {
+        String line = String.join(" ", words);
         try {
-            String line = String.join(" ", words);
             EncodedText.requireWhole(line);
             return format.parseQuery(line);
         } catch (IllegalArgumentException e) {
-            throw usageError(e.getMessage() + System.lineSeparator() + format.syntax(), e);
+            throw usageError(e.getMessage() + System.lineSeparator() + format.syntaxOf(line), e);
         }
     }
 }

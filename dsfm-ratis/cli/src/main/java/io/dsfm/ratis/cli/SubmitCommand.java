@@ -98,7 +98,7 @@ final class SubmitCommand extends GroupCommand {
             EncodedText.requireWhole(line);
             return format.parseInput(line);
         } catch (IllegalArgumentException e) {
-            throw usageError(e.getMessage() + System.lineSeparator() + format.syntax(), e);
+            throw usageError(e.getMessage() + System.lineSeparator() + format.syntaxOf(line), e);
         }
     }
 

@@ -71,4 +71,9 @@ record JarTextFormat(TextFormat format, ContextLoader contextLoader) implements 
     public String syntax() {
         return contextLoader.call(format::syntax);
     }
+
+    @Override
+    public String syntaxOf(String text) {
+        return contextLoader.call(() -> format.syntaxOf(text));
+    }
 }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A node's TLS: mutual TLS to other nodes, and server or mutual TLS on the client and HTTP ports.
+ * A node's TLS: mutual TLS to other nodes, and server or mutual TLS on the client, API and HTTP ports.
  *
  * <p>A node is identified by the URI {@code dsfm:GROUP/NODE} in its certificate, so neither a trusted client nor
  * another node can impersonate it.
@@ -272,22 +273,40 @@ public final class NodeTls {
         add(channel, "the HTTP port", "use https://", refusal, limited(handler, handshake));
     }
 
+    /**
+     * Returns the TLS handlers of a connection to the API port, in pipeline order. The port follows the rules of the
+     * client port, and negotiates HTTP/2 or HTTP/1.1 by ALPN.
+     */
+    public ChannelHandler[] apiHandlers(
+            Channel channel, Duration handshake, Function<ChannelHandlerContext, ByteBuf> refusal) {
+        SslHandler handler = contexts.get().fromClients().newHandler(channel.alloc(), clientHandshakes);
+        handler.engine()
+                .setHandshakeApplicationProtocolSelector((engine, offered) -> Stream.of("h2", "http/1.1")
+                        .filter(offered::contains)
+                        .findFirst()
+                        .orElse("")); // continues without ALPN
+        return handlers(
+                "the API port", "use https://, or TLS credentials in gRPC", refusal, limited(handler, handshake));
+    }
+
     private void add(
             Channel channel,
             String port,
             String hint,
             Function<ChannelHandlerContext, ByteBuf> refusal,
             SslHandler handler) {
-        channel.pipeline()
-                .addLast(new PlainDetector(context -> {
-                    String text = "rejected a connection without TLS on " + port + ": remote="
-                            + context.channel().remoteAddress() + "; " + hint;
-                    warning.log(LOG, Level.WARN, port + " without TLS", text);
-                    return refusal.apply(context);
-                }))
-                .addLast(new HandshakeLimit())
-                .addLast(handler)
-                .addLast(new HandshakeWatch(port, warning));
+        channel.pipeline().addLast(handlers(port, hint, refusal, handler));
+    }
+
+    private ChannelHandler[] handlers(
+            String port, String hint, Function<ChannelHandlerContext, ByteBuf> refusal, SslHandler handler) {
+        PlainDetector detector = new PlainDetector(context -> {
+            String text = "rejected a connection without TLS on " + port + ": remote="
+                    + context.channel().remoteAddress() + "; " + hint;
+            warning.log(LOG, Level.WARN, port + " without TLS", text);
+            return refusal.apply(context);
+        });
+        return new ChannelHandler[] {detector, new HandshakeLimit(), handler, new HandshakeWatch(port, warning)};
     }
 
     private static SslHandler limited(SslHandler handler, Duration handshake) {

@@ -24,20 +24,34 @@ final class JsonSyntax {
     private static final int DEPTH_MAX = 2 * (Canonical.DEPTH_MAX + 1);
 
     private static final int EXCERPT_LENGTH_MAX = 60;
+    private static final int PATH_LENGTH_MAX = 120;
+    private static final Pattern PATH_ENDS = Pattern.compile("^\\$\\.?|\\.$");
     private static final Pattern LOCATION = Pattern.compile("line [0-9]+ column [0-9]+");
 
     /** Control characters, line separators, lone surrogates, and what reverses the direction of the rest of a line. */
     private static final Pattern UNPRINTABLE =
             Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cs}\\u202a-\\u202e\\u2066-\\u2069]");
 
-    private JsonSyntax() {}
+    private final JsonReader in;
+    private final int valuesMax;
+    private int values;
+
+    private JsonSyntax(JsonReader in, int valuesMax) {
+        this.in = in;
+        this.valuesMax = valuesMax;
+    }
 
     /** Parses one value. Unlike Gson's own parser, it rejects duplicate names, unquoted text and trailing text. */
     static JsonElement parse(String text) {
+        return parse(text, Integer.MAX_VALUE);
+    }
+
+    /** Parses a value that contains at most {@code valuesMax} values, which bounds the memory of the result. */
+    static JsonElement parse(String text, int valuesMax) {
         JsonReader in = new JsonReader(new StringReader(text));
         String problem = "invalid JSON";
         try {
-            JsonElement value = read(in, 0);
+            JsonElement value = new JsonSyntax(in, valuesMax).read(0);
             problem = "unexpected text after the JSON value";
             if (in.peek() == JsonToken.END_DOCUMENT) {
                 return value;
@@ -48,19 +62,24 @@ final class JsonSyntax {
             // reported below, since Gson's message is advice for programmers
         }
         Matcher location = LOCATION.matcher(in.toString());
-        throw new IllegalArgumentException(problem + (location.find() ? " near " + location.group() : "") + ": text='"
+        String path = path(in);
+        throw new IllegalArgumentException(problem + (location.find() ? " near " + location.group() : "")
+                + (path.isEmpty() ? "" : ", at or after field '" + path + "'") + ": text='"
                 + excerpt(text) + "', accepted: one object with names and strings in double quotes;"
                 + " in a shell, put it in single quotes");
     }
 
-    private static JsonElement read(JsonReader in, int depth) throws IOException {
+    private JsonElement read(int depth) throws IOException {
+        if (++values > valuesMax) {
+            throw new IllegalArgumentException("the JSON has too many values, accepted: up to " + valuesMax);
+        }
         if (depth > DEPTH_MAX) {
             throw new IllegalArgumentException("the JSON is nested too deeply, accepted: up to "
                     + Canonical.REQUEST_DEPTH_MAX + " levels of messages");
         }
         return switch (in.peek()) {
-            case BEGIN_OBJECT -> readObject(in, depth);
-            case BEGIN_ARRAY -> readArray(in, depth);
+            case BEGIN_OBJECT -> readObject(depth);
+            case BEGIN_ARRAY -> readArray(depth);
             case NUMBER -> new JsonPrimitive(ToNumberPolicy.LAZILY_PARSED_NUMBER.readNumber(in));
             case BOOLEAN -> new JsonPrimitive(in.nextBoolean());
             case NULL -> {
@@ -71,29 +90,41 @@ final class JsonSyntax {
         };
     }
 
-    private static JsonObject readObject(JsonReader in, int depth) throws IOException {
+    private JsonObject readObject(int depth) throws IOException {
         JsonObject object = new JsonObject();
         in.beginObject();
         while (in.hasNext()) {
             String name = in.nextName();
             if (object.has(name)) {
                 throw new IllegalArgumentException(
-                        "duplicate field '" + excerpt(name) + "', accepted: each field at most once");
+                        "duplicate field '" + path(in) + "', accepted: each field at most once");
             }
-            object.add(name, read(in, depth + 1));
+            object.add(name, read(depth + 1));
         }
         in.endObject();
         return object;
     }
 
-    private static JsonArray readArray(JsonReader in, int depth) throws IOException {
+    private JsonArray readArray(int depth) throws IOException {
         JsonArray array = new JsonArray();
         in.beginArray();
         while (in.hasNext()) {
-            array.add(read(in, depth + 1));
+            array.add(read(depth + 1));
         }
         in.endArray();
         return array;
+    }
+
+    /** Returns the path of the field that was read last; empty at the top level. */
+    private static String path(JsonReader in) {
+        return printable(tail(PATH_ENDS.matcher(in.getPath()).replaceAll("")));
+    }
+
+    /** Returns the end of a field's path, for an error message. */
+    static String tail(String path) {
+        return path.codePointCount(0, path.length()) <= PATH_LENGTH_MAX
+                ? path
+                : "..." + path.substring(path.offsetByCodePoints(path.length(), -PATH_LENGTH_MAX));
     }
 
     static String format(JsonElement value) {
@@ -129,7 +160,7 @@ final class JsonSyntax {
                 : printable(text.substring(0, text.offsetByCodePoints(0, EXCERPT_LENGTH_MAX))) + "...";
     }
 
-    private static String quote(String text) {
+    static String quote(String text) {
         return '"' + printable(text.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
     }
 }

@@ -54,8 +54,8 @@ public final class JsonText implements TextFormat {
     /** Creates the format of one build. */
     public JsonText(Schema schema) {
         this.schema = schema;
-        this.parser = new MessageParser(schema);
-        this.printer = new MessagePrinter(schema);
+        this.parser = new MessageParser(schema::message);
+        this.printer = new MessagePrinter(schema::message);
         this.events = new EventNames(schema);
     }
 
@@ -148,11 +148,20 @@ public final class JsonText implements TextFormat {
     public String syntax() {
         List<String> lines = new ArrayList<>();
         lines.add("a method, then its request as JSON; omitted fields are zero or empty:");
-        for (MethodDescriptor method : schema.service().getMethods()) {
-            lines.add("  " + (Schema.isQuery(method) ? "query  " : "submit ") + method.getName() + " '"
-                    + JsonSyntax.format(printer.print(example(method.getInputType(), EXAMPLE_DEPTH))) + "'");
-        }
+        schema.service().getMethods().forEach(method -> lines.add("  " + usage(method)));
         return String.join(System.lineSeparator(), lines);
+    }
+
+    @Override
+    public String syntaxOf(String text) {
+        Matcher call = CALL.matcher(text);
+        MethodDescriptor method = find(call.matches() ? call.group(1) : "");
+        return method == null ? syntax() : "usage: " + usage(method);
+    }
+
+    private String usage(MethodDescriptor method) {
+        return (Schema.isQuery(method) ? "query  " : "submit ") + method.getName() + " '"
+                + JsonSyntax.format(printer.print(example(method.getInputType(), EXAMPLE_DEPTH))) + "'";
     }
 
     private byte[] parse(String text, boolean isQuery) {
@@ -174,14 +183,17 @@ public final class JsonText implements TextFormat {
         }
     }
 
-    private MethodDescriptor method(String name, boolean isQuery) {
-        List<MethodDescriptor> methods = schema.service().getMethods();
-        List<MethodDescriptor> similar = methods.stream()
+    private @Nullable MethodDescriptor find(String name) {
+        List<MethodDescriptor> similar = schema.service().getMethods().stream()
                 .filter(each -> each.getName().equalsIgnoreCase(name))
                 .toList();
-        MethodDescriptor method = similar.size() == 1 ? similar.get(0) : schema.method(name);
+        return similar.size() == 1 ? similar.get(0) : schema.method(name);
+    }
+
+    private MethodDescriptor method(String name, boolean isQuery) {
+        MethodDescriptor method = find(name);
         if (method == null) {
-            String accepted = methods.stream()
+            String accepted = schema.service().getMethods().stream()
                     .filter(each -> Schema.isQuery(each) == isQuery)
                     .map(MethodDescriptor::getName)
                     .collect(Collectors.joining(", "));

@@ -15,13 +15,14 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.util.JsonFormat;
-import io.dsfm.service.schema.Schema;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts Protobuf's JSON mapping to messages. {@code JsonFormat} alone is too lenient (it reads {@code [5]} as 5),
@@ -31,10 +32,11 @@ import java.util.stream.Collectors;
  */
 final class MessageParser {
 
-    private final Schema schema;
+    /** Finds the type of an {@code Any}'s content by its full name. */
+    private final Function<String, @Nullable Descriptor> types;
 
-    MessageParser(Schema schema) {
-        this.schema = schema;
+    MessageParser(Function<String, @Nullable Descriptor> types) {
+        this.types = types;
     }
 
     Message parse(Descriptor type, JsonElement json) {
@@ -138,9 +140,10 @@ final class MessageParser {
     }
 
     private Message any(Descriptor any, JsonObject object, String path) {
-        JsonObject rest = object.deepCopy();
+        JsonObject rest = new JsonObject();
+        object.asMap().forEach(rest::add);
         String url = rest.remove(JsonForm.TYPE) instanceof JsonPrimitive name ? name.getAsString() : "";
-        Descriptor type = schema.message(JsonForm.typeName(url));
+        Descriptor type = types.apply(JsonForm.typeName(url));
         ByteString content;
         if (rest.size() == 1 && rest.has(JsonForm.UNKNOWN)) {
             content = hex(rest.get(JsonForm.UNKNOWN), child(path, JsonForm.UNKNOWN));
@@ -214,7 +217,7 @@ final class MessageParser {
     }
 
     private static String child(String path, String name) {
-        return path.isEmpty() ? excerpt(name) : path + "." + excerpt(name);
+        return path.isEmpty() ? excerpt(name) : JsonSyntax.tail(path) + "." + excerpt(name);
     }
 
     private static IllegalArgumentException invalid(String path, JsonElement json, String accepted) {

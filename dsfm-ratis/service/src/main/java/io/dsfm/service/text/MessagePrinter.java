@@ -12,11 +12,12 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
-import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.Canonical;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts messages to Protobuf's JSON mapping. Unlike {@code JsonFormat}, it shows zero values and unknown fields,
@@ -26,10 +27,11 @@ final class MessagePrinter {
 
     private static final long EXACT_MAX = (1L << 53) - 1;
 
-    private final Schema schema;
+    /** Finds the type of an {@code Any}'s content by its full name. */
+    private final Function<String, @Nullable Descriptor> types;
 
-    MessagePrinter(Schema schema) {
-        this.schema = schema;
+    MessagePrinter(Function<String, @Nullable Descriptor> types) {
+        this.types = types;
     }
 
     JsonElement print(Message message) {
@@ -91,7 +93,7 @@ final class MessagePrinter {
         if (!url.isEmpty() || !content.isEmpty()) {
             object.addProperty(JsonForm.TYPE, url);
         }
-        Descriptor type = schema.message(JsonForm.typeName(url));
+        Descriptor type = types.apply(JsonForm.typeName(url));
         if (type == null || depth >= Canonical.DEPTH_MAX) {
             addUnknown(object, content);
             return object;

@@ -59,6 +59,13 @@ final class JsonTextTest {
     }
 
     @Test
+    void theHintAfterAnErrorShowsOnlyTheMethodThatWasMeant() {
+        assertThat(LEDGER.syntaxOf("transfer {\"sum\": 1}"))
+                .isEqualTo("usage: submit Transfer '{\"from\": 0, \"to\": 0, \"cents\": 0}'");
+        assertThat(LEDGER.syntaxOf("Send {}")).isEqualTo(LEDGER.syntax());
+    }
+
+    @Test
     void theBodyIsOptionalAndNamesHaveTwoSpellings() {
         assertThat(LEDGER.parseQuery("GetAccount")).isEqualTo(LEDGER.parseQuery("GetAccount {\"id\": null}"));
         assertThat(SHAPES.parseInput("Put {\"big_number\": 9007199254740993}"))
@@ -79,6 +86,9 @@ final class JsonTextTest {
             Put [1]                                | invalid request: value=[1], accepted: an object
             Put {"count": 1, "count": 2}           | duplicate field 'count'
             Put {"big_number": 1, "bigNumber": 2}  | duplicate field 'bigNumber'
+            Put {"child": {"text": "", "text": 1}} | duplicate field 'child.text'
+            Put {"children": [{"count": 007}]}     | at or after field 'children[0].count'
+            Put {"count": 184467440737095516160}   | field 'count'
             Put {"byNumber": {"1": {}, "1.0": {}}} | duplicate key 'byNumber.1.0'
             Put {"child": {"txt": ""}}             | unknown field 'child.txt' in Wide, accepted: big_number, text,
             Put {"count": 1.5}                     | 'count': value=1.5, accepted: an integer from -2147483648 to 2147483647

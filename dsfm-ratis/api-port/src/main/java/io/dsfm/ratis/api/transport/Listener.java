@@ -1,59 +1,143 @@
 package io.dsfm.ratis.api.transport;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Methods;
+import io.dsfm.ratis.api.json.JsonApi;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.tls.Caller;
+import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.Transport;
 import io.grpc.Attributes;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
-import io.grpc.ServerTransportFilter;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalNettyServerCredentials;
+import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.util.AsciiString;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The API port's listening socket, with its connections and threads. */
+/**
+ * The API port's listening socket, with its connections and threads. grpc-java's server owns the socket, and lets a
+ * {@link ProtocolDetector} set up each connection.
+ *
+ * <p>Threading: thread-safe. gRPC handlers run on the event loop, so they must not block.
+ */
 public final class Listener implements AutoCloseable {
 
     /** The transport attribute that identifies the caller of a gRPC call. */
     public static final Attributes.Key<Caller> CALLER = Attributes.Key.create("dsfm-caller");
 
-    private final Server server;
-    private final EventLoopGroup eventLoops;
+    private static final int BACKLOG = 1_024;
+    private static final int WINDOW_BYTES_MIN = 1 << 20;
 
-    private Listener(Server server, EventLoopGroup eventLoops) {
-        this.server = server;
+    /** How long an HTTP/2 client may be silent before a ping checks that it is still there. */
+    private static final long PING_SECONDS = 60;
+
+    /** These log a stack trace for each malformed frame. The references keep their levels from being collected. */
+    private static final List<Logger> NOISY = Stream.of(".NettyServerHandler", ".NettyServerTransport.connections")
+            .map(name -> Logger.getLogger(NettyServerBuilder.class.getPackageName() + name))
+            .toList();
+
+    private final Connections connections;
+    private final EventLoopGroup eventLoops;
+    private final ExecutorService worker;
+    private final Server server;
+
+    private Listener(Connections connections, EventLoopGroup eventLoops, ExecutorService worker, Server server) {
+        this.connections = connections;
         this.eventLoops = eventLoops;
+        this.worker = worker;
+        this.server = server;
     }
 
-    /** Starts listening. */
+    /**
+     * Starts listening.
+     *
+     * @param methods the methods of the JSON API
+     * @param admission the budget of calls; a gRPC handler takes its own permit
+     * @param services adds the gRPC services. Except for reflection, they see a call once its request is complete
+     */
     public static Listener start(
             ApiHost host, Methods methods, Admission admission, Consumer<ServerBuilder<?>> services)
             throws IOException {
-        SocketTransport sockets = SocketTransport.INSTANCE;
-        EventLoopGroup eventLoops = sockets.eventLoops(1, "dsfm-api");
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(sockets.listenAddress(
-                        host.api().address().host(), host.api().address().port()))
-                .channelType(sockets.serverChannel())
-                .bossEventLoopGroup(eventLoops)
-                .workerEventLoopGroup(eventLoops)
+        HostPort address = host.api().address();
+        return start(
+                SocketTransport.INSTANCE.listenAddress(address.host(), address.port()),
+                host.tls(),
+                Limits.of(host.api(), host.config().limits()),
+                methods,
+                admission,
+                services);
+    }
+
+    static Listener start(
+            SocketAddress address,
+            @Nullable NodeTls tls,
+            Limits limits,
+            Methods methods,
+            Admission admission,
+            Consumer<ServerBuilder<?>> services)
+            throws IOException {
+        NOISY.stream().filter(log -> log.getLevel() == null).forEach(log -> log.setLevel(Level.SEVERE));
+
+        EventLoopGroup eventLoops = SocketTransport.INSTANCE.eventLoops(1, "dsfm-api");
+        // The permits of the calls bound its queue.
+        ExecutorService worker = Executors.newSingleThreadExecutor(new DefaultThreadFactory("dsfm-api-json", true));
+        Connections connections = new Connections(limits);
+        JsonApi json = new JsonApi(methods, admission, limits.json(), limits.message(), worker);
+        try {
+            NettyServerBuilder builder = builder(address, new Negotiator(connections, json, tls), limits)
+                    .bossEventLoopGroup(eventLoops)
+                    .workerEventLoopGroup(eventLoops);
+            services.accept(builder);
+            return new Listener(connections, eventLoops, worker, builder.build().start());
+        } catch (IOException | RuntimeException e) {
+            worker.shutdown();
+            SocketTransport.INSTANCE.release(eventLoops, Transport.RELEASE_MILLIS);
+            throw e;
+        }
+    }
+
+    private static NettyServerBuilder builder(SocketAddress address, Negotiator negotiator, Limits limits) {
+        int messageBytes = limits.message().bytesMax();
+        return NettyServerBuilder.forAddress(address, InternalNettyServerCredentials.create(negotiator))
+                .channelType(SocketTransport.INSTANCE.serverChannel())
+                .withOption(ChannelOption.SO_BACKLOG, BACKLOG)
+                .withOption(ChannelOption.SO_REUSEADDR, true)
+                .withChildOption(ChannelOption.TCP_NODELAY, true)
                 .directExecutor()
-                .addTransportFilter(new ServerTransportFilter() {
-                    @Override
-                    public Attributes transportReady(Attributes attributes) {
-                        return attributes.toBuilder()
-                                .set(CALLER, Caller.ANYBODY)
-                                .build();
-                    }
-                });
-        services.accept(builder);
-        return new Listener(builder.build().start(), eventLoops);
+                // To grpc-java, an HTTP/1.1 connection never finishes its handshake. Connection has the timeout.
+                .handshakeTimeout(Long.MAX_VALUE, MILLISECONDS)
+                // A whole request must fit, because grpc-java returns its bytes to the window only once it is complete.
+                .flowControlWindow(Math.max(WINDOW_BYTES_MIN, 4 * messageBytes))
+                .maxInboundMessageSize(messageBytes)
+                .maxInboundMetadataSize(Limits.HEADER_BYTES)
+                .maxConnectionIdle(limits.idle().toNanos(), NANOSECONDS)
+                .keepAliveTime(PING_SECONDS, SECONDS)
+                .permitKeepAliveTime(0, SECONDS)
+                .permitKeepAliveWithoutCalls(true);
     }
 
     /** Returns the port that is bound. */
@@ -61,7 +145,7 @@ public final class Listener implements AutoCloseable {
         return server.getPort();
     }
 
-    /** Returns an event loop that serves connections. Work that runs on it needs no hand-off between threads. */
+    /** Returns the event loop that serves all connections. Work that runs on it needs no hand-off between threads. */
     public EventLoop eventLoop() {
         return eventLoops.next();
     }
@@ -73,12 +157,41 @@ public final class Listener implements AutoCloseable {
 
     /** Waits after {@link #shutdown} until all connections are closed, and returns whether they are. */
     public boolean awaitTermination(Duration timeout) throws InterruptedException {
-        return server.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return server.awaitTermination(timeout.toNanos(), NANOSECONDS);
     }
 
+    /** Returns the memory of the requests that are still arriving. */
+    long incomingBytes() {
+        return connections.incoming().bytes();
+    }
+
+    /** Closes all connections, and ends the threads. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (worker.isShutdown()) {
+            return;
+        }
         server.shutdownNow();
+        eventLoop().execute(connections::abortAll);
         SocketTransport.INSTANCE.release(eventLoops, Transport.RELEASE_MILLIS);
+        worker.shutdownNow();
+    }
+
+    private record Negotiator(
+            Connections connections, JsonApi json, @Nullable NodeTls tls)
+            implements InternalProtocolNegotiator.ProtocolNegotiator {
+
+        @Override
+        public AsciiString scheme() {
+            return AsciiString.of(tls == null ? "http" : "https");
+        }
+
+        @Override
+        public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+            return new ProtocolDetector(connections, json, tls, grpc);
+        }
+
+        @Override
+        public void close() {}
     }
 }

@@ -1,0 +1,13 @@
+package io.dsfm.ratis.api.http;
+
+import java.util.Map;
+
+/**
+ * A complete HTTP response.
+ *
+ * @param status the HTTP status
+ * @param headers the headers by lower-case name, except those that frame the body
+ * @param body the body
+ */
+@SuppressWarnings("ArrayRecordComponent") // a response is not copied on its way to the socket
+public record Response(int status, Map<String, String> headers, byte[] body) {}

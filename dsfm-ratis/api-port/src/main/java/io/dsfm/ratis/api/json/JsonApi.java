@@ -1,0 +1,148 @@
+package io.dsfm.ratis.api.json;
+
+import io.dsfm.ratis.api.call.Admission;
+import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.api.call.Methods;
+import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.UnaryMethod;
+import io.dsfm.ratis.api.http.RequestHead;
+import io.dsfm.ratis.api.http.RequestSize;
+import io.dsfm.ratis.api.http.Response;
+import io.dsfm.ratis.tls.Caller;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the head of an HTTP request, so that a request that cannot succeed is refused before its body arrives.
+ *
+ * <p>Threading: thread-safe.
+ *
+ * @param methods the methods to serve
+ * @param admission the budget of calls in flight
+ * @param jsonSize the limit of a JSON body
+ * @param protoSize the limit of a binary body
+ * @param worker converts large messages, one at a time, so that they neither stall the event loop nor add up in memory
+ */
+public record JsonApi(
+        Methods methods, Admission admission, RequestSize jsonSize, RequestSize protoSize, Executor worker) {
+
+    private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,10}");
+
+    /** A request that was refused because of its head. It has been counted in the metrics. */
+    public static final class Refused extends Exception {
+
+        private static final long serialVersionUID = 1;
+
+        private final transient Response response;
+
+        private Refused(Response response) {
+            super(null, null, false, false);
+            this.response = response;
+        }
+
+        /** Returns the response to send. */
+        public Response response() {
+            return response;
+        }
+    }
+
+    /** Starts a call whose head has arrived. */
+    public JsonCall begin(RequestHead head, Caller caller) throws Refused {
+        try {
+            head.requireNoWebPage();
+            UnaryMethod method = method(head);
+            ContentType type = contentType(head);
+            requireVersion(head.header("connect-protocol-version"));
+            boolean isGzip = isGzip(head.header("content-encoding"));
+            CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")));
+            JsonCall call = new JsonCall(this, method, type, isGzip, options);
+            call.size().require(head.contentLength());
+            return call;
+        } catch (Refusal e) {
+            throw new Refused(refuse(e));
+        }
+    }
+
+    /** Counts a request that is refused, and returns its response. */
+    public Response refuse(Refusal refusal) {
+        return refuse(refusal, Responses.status(refusal.answer().code()));
+    }
+
+    /** Like {@link #refuse(Refusal)}, with a more specific HTTP status. */
+    public Response refuse(Refusal refusal, int status) {
+        Answer answer = refusal.answer();
+        methods.onAnswered(answer, 0);
+        return Responses.error(answer, status);
+    }
+
+    private UnaryMethod method(RequestHead head) throws Refusal, Refused {
+        if (!head.method().equals("POST")) {
+            Refusal refusal = new Refusal(
+                    Status.Code.UNIMPLEMENTED,
+                    "unsupported HTTP method: " + Refusal.quote(head.method()) + ", accepted: POST with Content-Type: "
+                            + ContentType.JSON + " to /" + String.join(", /", methods.names()));
+            throw new Refused(refuse(refusal, Responses.METHOD_NOT_ALLOWED));
+        }
+        String target = head.target();
+        if (target.indexOf('?') >= 0) { // ignoring it would run the call without the fields that the caller meant
+            throw invalid("unexpected query string: " + Refusal.quote(target) + "; send the fields in the body");
+        }
+        int scheme = target.startsWith("/") ? -1 : target.indexOf("://"); // a request to a proxy has the whole URL
+        String name = target.substring(target.indexOf('/', scheme < 0 ? 0 : scheme + "://".length()) + 1);
+        UnaryMethod method = methods.find(name);
+        if (method != null) {
+            return method;
+        }
+        Refusal unknown = methods.unknown(name);
+        if (unknown.answer().code() == Status.Code.UNIMPLEMENTED) {
+            throw new Refused(refuse(unknown, Responses.NOT_FOUND));
+        }
+        throw unknown;
+    }
+
+    private ContentType contentType(RequestHead head) throws Refused {
+        try {
+            return ContentType.parse(head.header("content-type"));
+        } catch (Refusal e) {
+            throw new Refused(refuse(e, Responses.UNSUPPORTED_MEDIA_TYPE));
+        }
+    }
+
+    private static void requireVersion(@Nullable String version) throws Refusal {
+        if (version != null && !version.equals("1")) {
+            throw invalid("invalid header: connect-protocol-version=" + Refusal.quote(version) + ", accepted: 1");
+        }
+    }
+
+    private static boolean isGzip(@Nullable String encoding) throws Refusal {
+        String name = encoding == null ? "" : encoding.toLowerCase(Locale.ROOT);
+        return switch (name) {
+            case "", "identity" -> false;
+            case "gzip" -> true;
+            default ->
+                throw new Refusal(
+                        Status.Code.UNIMPLEMENTED,
+                        "unsupported Content-Encoding: " + Refusal.quote(name) + ", accepted: gzip, identity");
+        };
+    }
+
+    private static @Nullable Duration timeout(@Nullable String millis) throws Refusal {
+        if (millis == null) {
+            return null;
+        }
+        if (!TIMEOUT.matcher(millis).matches()) {
+            throw invalid("invalid header: connect-timeout-ms=" + Refusal.quote(millis)
+                    + ", accepted: milliseconds, as up to 10 digits");
+        }
+        return Duration.ofMillis(Long.parseLong(millis));
+    }
+
+    private static Refusal invalid(String message) {
+        return new Refusal(Status.Code.INVALID_ARGUMENT, message);
+    }
+}

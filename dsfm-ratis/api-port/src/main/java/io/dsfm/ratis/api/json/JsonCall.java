@@ -1,0 +1,176 @@
+package io.dsfm.ratis.api.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.dsfm.ratis.api.call.Admission;
+import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.api.call.UnaryMethod;
+import io.dsfm.ratis.api.http.RequestSize;
+import io.dsfm.ratis.api.http.Response;
+import io.dsfm.service.text.JsonMessages;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of the JSON API, from its accepted head to its response.
+ *
+ * <p>Threading: one step runs at a time, on the connection's event loop or, for a large message, on the worker.
+ */
+public final class JsonCall {
+
+    /** Converting a message of this size takes well under a millisecond. */
+    private static final int INLINE_BYTES_MAX = 8 << 10;
+
+    /** Real JSON has more bytes per value. The densest would need a hundred times its size as objects. */
+    private static final int BYTES_PER_VALUE = 8;
+
+    private final JsonApi api;
+    private final UnaryMethod method;
+    private final ContentType type;
+    private final boolean isGzip;
+    private final CallOptions options;
+    private final JsonMessages messages;
+    private final long startNanos = System.nanoTime();
+
+    JsonCall(JsonApi api, UnaryMethod method, ContentType type, boolean isGzip, CallOptions options) {
+        this.api = api;
+        this.method = method;
+        this.type = type;
+        this.isGzip = isGzip;
+        this.options = options;
+        this.messages = new JsonMessages(method.descriptor().getFile());
+    }
+
+    /** Returns the limit of the body. */
+    public RequestSize size() {
+        return type.isJson() ? api.jsonSize() : api.protoSize();
+    }
+
+    /** Returns the time until the caller's deadline, or null if there is none. Refuses the call if it has passed. */
+    public @Nullable Duration requireTimeLeft() throws Refusal {
+        Duration timeout = options.timeout();
+        if (timeout == null) {
+            return null;
+        }
+        Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
+        if (left.isNegative() || left.isZero()) {
+            throw new Refusal(
+                    Status.Code.DEADLINE_EXCEEDED,
+                    "the deadline passed before the call was forwarded: connect-timeout-ms=" + timeout.toMillis());
+        }
+        return left;
+    }
+
+    /**
+     * Runs the call. Never blocks.
+     *
+     * @param eventLoop the thread that calls this method, and that calls {@code respond} exactly once
+     */
+    public void run(byte[] body, Executor eventLoop, Consumer<Response> respond) {
+        Admission.Permit permit = api.admission().tryAdmit();
+        if (permit == null) {
+            respond.accept(api.refuse(api.admission().tooManyCalls()));
+        } else if (!permit.tryReserve(body.length)) {
+            permit.close();
+            respond.accept(api.refuse(api.admission().tooManyBytes()));
+        } else {
+            new Admitted(permit, eventLoop, respond).start(body);
+        }
+    }
+
+    /** The steps that run under a permit. The permit is kept until the answer, even if the caller has gone. */
+    private final class Admitted {
+
+        private final Admission.Permit permit;
+        private final Executor eventLoop;
+        private final Consumer<Response> respond;
+
+        Admitted(Admission.Permit permit, Executor eventLoop, Consumer<Response> respond) {
+            this.permit = permit;
+            this.eventLoop = eventLoop;
+            this.respond = respond;
+        }
+
+        void start(byte[] body) {
+            if (isGzip || (type.isJson() && body.length > INLINE_BYTES_MAX)) {
+                api.worker().execute(() -> forward(body));
+            } else {
+                forward(body);
+            }
+        }
+
+        private void forward(byte[] body) {
+            try {
+                requireTimeLeft();
+                byte[] request = decode(body);
+                if (!permit.tryReserve(Math.max(0, request.length - body.length))) {
+                    throw api.admission().tooManyBytes();
+                }
+                method.call(
+                                request,
+                                new CallOptions(options.caller(), options.key(), options.release(), requireTimeLeft()))
+                        .thenAccept(this::onAnswer);
+            } catch (Refusal e) {
+                onAnswer(e.answer());
+            } catch (RuntimeException e) {
+                onAnswer(Answer.unknown(Status.Code.INTERNAL, "the API port failed: " + e));
+            }
+        }
+
+        private void onAnswer(Answer answer) {
+            if (!type.isJson() || answer.response().length <= INLINE_BYTES_MAX) {
+                eventLoop.execute(() -> finish(answer, encode(answer)));
+            } else if (permit.tryReserve(answer.response().length)) {
+                api.worker().execute(() -> {
+                    Response response = encode(answer);
+                    eventLoop.execute(() -> finish(answer, response));
+                });
+            } else { // the call has been executed, so it cannot be refused; slow down its connection instead
+                eventLoop.execute(() -> finish(answer, encode(answer)));
+            }
+        }
+
+        private void finish(Answer answer, Response response) {
+            permit.close();
+            api.methods().onAnswered(answer, System.nanoTime() - startNanos);
+            respond.accept(response);
+        }
+    }
+
+    private byte[] decode(byte[] body) throws Refusal {
+        byte[] plain = isGzip && body.length > 0 ? size().gunzip(body, 0) : body;
+        if (!type.isJson()) {
+            return plain;
+        }
+        try {
+            return messages.parse(
+                    method.descriptor().getInputType(), type.text(plain), size().bytesMax() / BYTES_PER_VALUE);
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(Status.Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Response encode(Answer answer) {
+        if (!answer.isOk()) {
+            return Responses.error(answer);
+        }
+        if (!type.isJson()) {
+            return Responses.success(answer, ContentType.PROTO, answer.response());
+        }
+        try {
+            String json = messages.format(method.descriptor().getOutputType(), answer.response());
+            return Responses.success(answer, ContentType.JSON, (json + "\n").getBytes(UTF_8));
+        } catch (InvalidProtocolBufferException | RuntimeException e) {
+            return Responses.error(Answer.rejected(
+                    Status.Code.INTERNAL,
+                    "the call succeeded, but its response cannot be shown as JSON: " + e.getMessage(),
+                    answer.sequence()));
+        }
+    }
+}

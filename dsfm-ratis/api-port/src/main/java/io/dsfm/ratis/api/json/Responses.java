@@ -1,0 +1,73 @@
+package io.dsfm.ratis.api.json;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.Fate;
+import io.dsfm.ratis.api.http.Response;
+import io.dsfm.service.text.JsonMessages;
+import io.grpc.Status;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** Writes answers as the Connect protocol's responses. */
+public final class Responses {
+
+    static final int NOT_FOUND = 404;
+    static final int METHOD_NOT_ALLOWED = 405;
+    static final int UNSUPPORTED_MEDIA_TYPE = 415;
+
+    private Responses() {}
+
+    static Response success(Answer answer, String contentType, byte[] body) {
+        return new Response(status(Status.Code.OK), headers(answer, contentType), body);
+    }
+
+    /** Returns the response to a call that failed, with the HTTP status of its code. */
+    public static Response error(Answer answer) {
+        return error(answer, status(answer.code()));
+    }
+
+    /** Returns the response to a request for which HTTP has a more specific status than its code's. */
+    public static Response error(Answer answer, int status) {
+        String code = answer.code() == Status.Code.CANCELLED
+                ? "canceled"
+                : answer.code().name().toLowerCase(Locale.ROOT);
+        String body = "{\"code\": \"" + code + "\", \"message\": " + JsonMessages.quote(answer.message()) + "}\n";
+        Map<String, String> headers = headers(answer, ContentType.JSON);
+        if (status == METHOD_NOT_ALLOWED) {
+            headers.put("allow", "POST");
+        } else if (status == UNSUPPORTED_MEDIA_TYPE) {
+            headers.put("accept-post", ContentType.JSON + ", " + ContentType.PROTO);
+        }
+        return new Response(status, headers, body.getBytes(UTF_8));
+    }
+
+    private static Map<String, String> headers(Answer answer, String contentType) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        headers.put("content-type", contentType);
+        headers.put(Fate.HEADER, answer.fate().text());
+        if (answer.hasSequence()) {
+            headers.put(Answer.SEQUENCE_HEADER, Long.toString(answer.sequence()));
+        }
+        return headers;
+    }
+
+    static int status(Status.Code code) {
+        return switch (code) {
+            case OK -> 200;
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
+            case UNAUTHENTICATED -> 401;
+            case PERMISSION_DENIED -> 403;
+            case NOT_FOUND -> NOT_FOUND;
+            case ALREADY_EXISTS, ABORTED -> 409;
+            case RESOURCE_EXHAUSTED -> 429;
+            case CANCELLED -> 499;
+            case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
+            case UNIMPLEMENTED -> 501;
+            case UNAVAILABLE -> 503;
+            case DEADLINE_EXCEEDED -> 504;
+        };
+    }
+}
