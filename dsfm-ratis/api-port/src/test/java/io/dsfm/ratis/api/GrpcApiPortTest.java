@@ -1,6 +1,6 @@
 package io.dsfm.ratis.api;
 
-import static io.dsfm.ratis.api.Stub.PATIENCE;
+import static io.dsfm.ratis.api.Stub.TIMEOUT;
 import static io.dsfm.ratis.api.Stub.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the port does by itself. Its group never answers, so a forwarded call stays in flight. */
+/** Tests the port alone. Its group never answers, so a forwarded call stays in flight. */
 @Tag("slow")
 final class GrpcApiPortTest {
 
@@ -107,7 +107,7 @@ final class GrpcApiPortTest {
         assertThat(unknown.end()).isEqualTo("UNIMPLEMENTED not-executed");
         assertThat(unknown.status().getDescription()).contains("Opne", OPEN, "dsfm.v1.Group/Submit");
 
-        assertThat(stub.call(OPEN, new byte[] {10, 5}, PATIENCE).end()).isEqualTo("INVALID_ARGUMENT not-executed");
+        assertThat(stub.call(OPEN, new byte[] {10, 5}, TIMEOUT).end()).isEqualTo("INVALID_ARGUMENT not-executed");
         assertThat(stub.call(OPEN, REQUEST, "idempotency-key", "a", "idempotency-key", "b")
                         .end())
                 .isEqualTo("INVALID_ARGUMENT not-executed");
@@ -153,7 +153,7 @@ final class GrpcApiPortTest {
                         .next(ServerReflectionResponse.parser())
                         .hasFileDescriptorResponse())
                 .isTrue();
-        assertThat(stub.call(OPEN, new byte[] {10, 5}, PATIENCE).status().getDescription())
+        assertThat(stub.call(OPEN, new byte[] {10, 5}, TIMEOUT).status().getDescription())
                 .contains("fixture.OpenRequest");
     }
 
@@ -173,7 +173,7 @@ final class GrpcApiPortTest {
         Call watch = stub.call("grpc.health.v1.Health/Watch", named(""));
         watch.next(HealthCheckResponse.parser());
         Call results = stub.call(SUBSCRIBE, SubscribeRequest.getDefaultInstance());
-        Call reflection = stub.open("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", PATIENCE);
+        Call reflection = stub.open("grpc.reflection.v1.ServerReflection/ServerReflectionInfo", TIMEOUT);
         Call waiting = stub.call(OPEN, REQUEST);
         eventually("the call is in flight", () -> host.gauge("api.inFlight") == 1);
         assertThat(host.gauge("api.subscribers")).isEqualTo(1);

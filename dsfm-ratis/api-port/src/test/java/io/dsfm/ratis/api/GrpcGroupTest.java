@@ -1,6 +1,6 @@
 package io.dsfm.ratis.api;
 
-import static io.dsfm.ratis.api.Stub.PATIENCE;
+import static io.dsfm.ratis.api.Stub.TIMEOUT;
 import static io.dsfm.ratis.api.Stub.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -191,7 +191,7 @@ final class GrpcGroupTest {
         ClientOptions same = ClientOptions.builder(
                         List.of(nodes.get(0).config().self().clientAddress()))
                 .clientId(session)
-                .deadline(PATIENCE)
+                .deadline(TIMEOUT)
                 .build();
         try (GroupClient successor = GroupClient.connect(same)) {
             successor.ready().join();
@@ -280,7 +280,7 @@ final class GrpcGroupTest {
     }
 
     private static boolean hasSubscribers(DsfmNode node) {
-        try (NodeClient client = NodeClient.connect(node.config().self().clientAddress(), "test", PATIENCE)) {
+        try (NodeClient client = NodeClient.connect(node.config().self().clientAddress(), "test", TIMEOUT)) {
             return client.status().join().getMetricsOrThrow("stream.subscribers") > 0;
         }
     }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** A grpc-java client of one API port. */
 final class Stub implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -58,7 +58,7 @@ final class Stub implements AutoCloseable {
     }
 
     static void eventually(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new AssertionError("timed out: " + what);
@@ -69,7 +69,7 @@ final class Stub implements AutoCloseable {
 
     /** Sends one request; {@code headers} alternate between names and values. */
     Call call(String method, Message request, String... headers) {
-        return call(method, request.toByteArray(), PATIENCE, headers);
+        return call(method, request.toByteArray(), TIMEOUT, headers);
     }
 
     Call call(String method, byte[] request, Duration timeout, String... headers) {

@@ -53,7 +53,7 @@ public final class Forwarder implements AutoCloseable {
      * Returns how long to wait for the group. That is a little less than the caller's timeout, because a caller whose
      * own timer fires first cannot learn that the call was not executed.
      */
-    static Duration patience(@Nullable Duration timeout) {
+    static Duration groupTimeout(@Nullable Duration timeout) {
         if (timeout == null) {
             return DEFAULT_TIMEOUT;
         }
@@ -66,11 +66,11 @@ public final class Forwarder implements AutoCloseable {
 
     /** Submits an input, and turns its result into the answer with {@code decoder}. */
     public CompletableFuture<Answer> submit(byte[] input, CallOptions options, Function<Result, Answer> decoder) {
-        Duration patience = patience(options.timeout());
+        Duration timeout = groupTimeout(options.timeout());
         String caller = options.key() == null ? "" : options.caller().keyOwner();
-        SubmitOptions submit = new SubmitOptions(options.release(), patience, options.key(), caller);
+        SubmitOptions submit = new SubmitOptions(options.release(), timeout, options.key(), caller);
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        new Submit(input, submit, System.nanoTime() + patience.toNanos(), decoder, answer).send(submit, true);
+        new Submit(input, submit, System.nanoTime() + timeout.toNanos(), decoder, answer).send(submit, true);
         return answer;
     }
 
@@ -80,7 +80,7 @@ public final class Forwarder implements AutoCloseable {
         if (current == null) {
             return CompletableFuture.completedFuture(shuttingDown());
         }
-        return current.query(query, patience(options.timeout())).handle((bytes, failure) -> {
+        return current.query(query, groupTimeout(options.timeout())).handle((bytes, failure) -> {
             if (failure == null) {
                 return decode(decoder, bytes, Answer.NO_SEQUENCE);
             }

@@ -50,7 +50,7 @@ public final class GrpcServices {
 
     /** Registers the services with a server. */
     public void addTo(ServerBuilder<?> server) {
-        // A health check is answered at once. Under overload it must still be, or a probe would remove the node.
+        // Health checks never wait, and bypass the limit so that overload does not make a probe remove the node.
         UnaryHandler check = new UnaryHandler(methods, new Admission(Integer.MAX_VALUE, Integer.MAX_VALUE));
         ServerCallHandler<byte[], byte[]> watch =
                 watches.handler((call, request) -> new HealthWatch(call, request, methods.health()));

@@ -25,7 +25,7 @@ final class OpenStreams {
         /** Sends what the caller has room for. Called when that may have changed, and at every tick. */
         void pump();
 
-        /** Ends the call with this status, unless it has ended already. */
+        /** Ends the call with this status, unless it is already over. */
         void end(Status status);
 
         /** The call is over, so nothing more may be sent. */
