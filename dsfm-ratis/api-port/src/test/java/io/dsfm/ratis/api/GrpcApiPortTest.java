@@ -125,6 +125,13 @@ final class GrpcApiPortTest {
                 .isEqualTo("INVALID_ARGUMENT not-executed");
     }
 
+    @Test
+    void aNodeThatMayBeBehindAnActivationDoesNotDenyThatAMethodExists() {
+        host.isSchemaInDoubt = true;
+
+        assertThat(stub.call("fixture.Ledger/Close", REQUEST).end()).isEqualTo("UNAVAILABLE not-executed");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"v1", "v1alpha"})
     void methodsAndReflectionFollowTheActiveSchema(String version) throws Exception {

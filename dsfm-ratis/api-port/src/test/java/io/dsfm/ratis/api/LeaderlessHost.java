@@ -15,6 +15,7 @@ final class LeaderlessHost implements ApiHost {
 
     volatile byte[] schema = LedgerNodes.LEDGER.schema();
     volatile boolean isReady = true;
+    volatile boolean isSchemaInDoubt;
 
     private final NodeConfig config;
     private final MetricRegistry metrics = new MetricRegistry();
@@ -41,6 +42,11 @@ final class LeaderlessHost implements ApiHost {
     @Override
     public byte[] schema() {
         return schema;
+    }
+
+    @Override
+    public boolean isSchemaInDoubt() {
+        return isSchemaInDoubt;
     }
 
     @Override

@@ -70,7 +70,7 @@ final class InstalledBuilds {
         return version;
     }
 
-    private boolean hasSeveralVersions() {
+    boolean hasSeveralVersions() {
         return !others.isEmpty()
                 || full.stream().allMatch(build -> build.provider().minSpecificationVersion() < build.version());
     }

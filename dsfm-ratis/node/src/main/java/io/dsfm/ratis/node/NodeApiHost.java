@@ -63,6 +63,11 @@ final class NodeApiHost implements ApiHost {
     }
 
     @Override
+    public boolean isSchemaInDoubt() {
+        return !parts.versions.missing().isEmpty() || builds.hasSeveralVersions() && !isReady();
+    }
+
+    @Override
     public boolean isReady() {
         return parts.readiness.ready().isHealthy();
     }

@@ -89,9 +89,16 @@ public final class MethodTable implements Methods {
                 .flatMap(service -> service.getMethods().stream())
                 .anyMatch(
                         method -> method.isServerStreaming() && fullName(method).equals(fullName));
-        return isStreaming
-                ? new Refusal(Code.UNIMPLEMENTED, "streaming method, use gRPC: " + Refusal.quote(fullName))
-                : Methods.super.unknown(fullName);
+        if (isStreaming) {
+            return new Refusal(Code.UNIMPLEMENTED, "streaming method, use gRPC: " + Refusal.quote(fullName));
+        }
+        Refusal unknown = Methods.super.unknown(fullName);
+        return host.isSchemaInDoubt()
+                ? new Refusal(
+                        Code.UNAVAILABLE,
+                        "this node may not have reached the active version, retry on another node: "
+                                + unknown.getMessage())
+                : unknown;
     }
 
     @Override

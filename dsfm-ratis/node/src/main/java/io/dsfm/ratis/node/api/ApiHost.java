@@ -38,6 +38,11 @@ public interface ApiHost {
      */
     byte[] schema();
 
+    /** Whether the group may run another version than that of {@link #schema}, because this node has not caught up. */
+    default boolean isSchemaInDoubt() {
+        return false;
+    }
+
     /** Whether the node passes its readiness check. */
     boolean isReady();
 
