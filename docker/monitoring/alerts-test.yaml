@@ -18,6 +18,9 @@ tests:
       - {series: 'dsfm_disk_free_bytes{group="g", node="n1"}', values: '50x130'}
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x130'}
       - {series: 'dsfm_snapshot_failures_total{group="g", node="n1"}', values: '0x130'}
+      - {series: 'dsfm_idempotency_protected_bytes{group="g", node="n1"}', values: '70x130'}
+      - {series: 'dsfm_idempotency_max_bytes{group="g", node="n1"}', values: '100x130'}
+      - {series: 'dsfm_executed_index{group="g", node="n1"}', values: '0+1x130'}
       - {series: 'dsfm_certificate_expiry_timestamp_seconds{group="g", node="n1"}', values: '2592000x130'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 13m30s, exp_samples: []}
@@ -42,6 +45,9 @@ tests:
       - {series: 'dsfm_disk_free_bytes{group="g", node="n1"}', values: '50x5 9x60'}
       - {series: 'dsfm_disk_bytes{group="g", node="n1"}', values: '100x65'}
       - {series: 'dsfm_snapshot_failures_total{group="g", node="n1"}', values: '0x5 1x60'}
+      - {series: 'dsfm_idempotency_protected_bytes{group="g", node="n1"}', values: '50x5 81x60'}
+      - {series: 'dsfm_idempotency_max_bytes{group="g", node="n1"}', values: '100x65'}
+      - {series: 'dsfm_executed_index{group="g", node="n1"}', values: '0+1x65'}
       - {series: 'dsfm_certificate_expiry_timestamp_seconds{group="g", node="n1"}', values: '864000x65'}
     promql_expr_test:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
@@ -58,6 +64,7 @@ tests:
           - {labels: '{alertname="DsfmNodeLagging"}', value: 1}
           - {labels: '{alertname="DsfmDiskNearlyFull"}', value: 1}
           - {labels: '{alertname="DsfmSnapshotsFail"}', value: 1}
+          - {labels: '{alertname="DsfmKeyTableNearlyFull"}', value: 1}
           - {labels: '{alertname="DsfmCertificateExpires"}', value: 1}
     alert_rule_test:
       - eval_time: 2m

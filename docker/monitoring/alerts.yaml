@@ -86,6 +86,14 @@ groups:
           summary: Snapshots are failing on node {{ $labels.node }} of group {{ $labels.group }}
           description: The log is not compacted until a snapshot succeeds. Run `dsfm status` for the cause.
 
+      - alert: DsfmKeyTableNearlyFull
+        # An idle group does not update the sizes.
+        expr: max by (group) (dsfm_idempotency_protected_bytes / dsfm_idempotency_max_bytes and changes(dsfm_executed_index[5m]) > 0) > 0.8
+        labels: {severity: warning}
+        annotations:
+          summary: Group {{ $labels.group }} is running out of room for idempotency keys
+          description: Requests with new keys are refused once the table is full. Raise idempotency.max-bytes, or lower idempotency.min-retention.
+
       - alert: DsfmCertificateExpires
         expr: dsfm_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

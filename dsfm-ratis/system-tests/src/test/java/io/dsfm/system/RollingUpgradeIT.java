@@ -13,6 +13,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.config.HostPort;
@@ -200,6 +201,7 @@ final class RollingUpgradeIT {
         replace("n1", next);
         for (String leader : List.of("n2", "n1")) { // an old leader grants no turns, and old followers serve no files
             lead(leader);
+            assertThatThrownBy(this::submitWithKey).hasMessageContaining("does not support idempotency keys");
             for (String node : NODES) {
                 assertThat(ask(
                                         node,
@@ -232,6 +234,17 @@ final class RollingUpgradeIT {
                                 .filter(digest -> digest != 0)
                                 .count()
                         == 1);
+        assertThat(submitWithKey().sequence()).isEqualTo(submitWithKey().sequence());
+    }
+
+    private Result submitWithKey() {
+        List<HostPort> addresses = NODES.stream().map(this::address).toList();
+        try (GroupClient client = GroupClient.connect(
+                ClientOptions.builder(addresses).deadline(PATIENCE).build())) {
+            byte[] input = Objects.requireNonNull(new GeneratedFlow(5, 1).next());
+            return client.submit(input, SubmitOptions.DEFAULT.withIdempotencyKey("k"))
+                    .join();
+        }
     }
 
     private long digestAt(String node, long sequence) {
