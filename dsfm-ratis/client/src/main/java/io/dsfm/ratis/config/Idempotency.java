@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * <p>Threading: immutable.
  *
- * @param minRetention a key is kept at least this long; a new key is refused if that leaves no room; 1 s to 365 days,
+ * @param minRetention a key is kept at least this long; a full table refuses new keys instead; 1 s to 365 days,
  *     default 5 min
  * @param retention a key is kept at most this long; {@code minRetention} to 365 days, default 24 h
  * @param maxBytes the heap for keys and their results, per instance; 64 KiB to 4 GiB, default 64 MiB

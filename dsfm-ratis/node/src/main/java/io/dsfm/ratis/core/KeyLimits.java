@@ -5,7 +5,7 @@ import io.dsfm.statemachine.Digest64;
 /**
  * The retention of idempotency keys, in log time. It affects execution, and is therefore replicated through the log.
  *
- * @param minRetentionNanos a key is kept at least this long; a new key is refused if that leaves no room
+ * @param minRetentionNanos a key is kept at least this long; a full table refuses new keys instead
  * @param retentionNanos a key is kept at most this long
  * @param bytesMax the size above which the oldest keys are evicted
  */
