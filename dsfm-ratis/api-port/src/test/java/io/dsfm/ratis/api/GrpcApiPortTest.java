@@ -62,7 +62,7 @@ final class GrpcApiPortTest {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         NodeConfig config = LedgerNodes.configs(directory, 1).get(0);
-        silentGroup = new ServerSocket(config.self().clientAddress().port(), 50, InetAddress.getByName("127.0.0.1"));
+        silentGroup = new ServerSocket(config.self().clientAddress().port(), 50, InetAddress.getLoopbackAddress());
         host = new LeaderlessHost(config.withApi(config.api().withLimits(2, 10, 1 << 20)));
         port = new GrpcApiPortProvider().start(host);
         stub = new Stub(config.api().address());
@@ -218,7 +218,8 @@ final class GrpcApiPortTest {
                 },
                 Runnable::run);
         MethodTable methods = new MethodTable(host, unused, (answer, nanos) -> {});
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .directExecutor()
                 .addTransportFilter(new ServerTransportFilter() {
                     @Override

@@ -86,7 +86,7 @@ final class GrpcGroupTest {
                     .isNotNull();
 
             Call asked = stubs.get((i + 1) % 3).call(GET, account(to));
-            assertThat(asked.next(Account.parser()).getCents()).isEqualTo(5 * (i + 1));
+            assertThat(asked.next(Account.parser()).getCents()).isEqualTo(5L * (i + 1));
             assertThat(asked.trailer("dsfm-sequence")).isNull();
         }
     }
