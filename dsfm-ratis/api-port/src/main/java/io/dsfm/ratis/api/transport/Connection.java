@@ -49,6 +49,7 @@ final class Connection extends ChannelDuplexHandler {
     private boolean isInputEnded;
     private boolean isPaused;
     private boolean isLingering;
+    private boolean isRegistering;
     private long readNanos = openedNanos - SILENCE_NANOS;
     private long unwritableNanos;
     private long lingerNanos;
@@ -135,7 +136,7 @@ final class Connection extends ChannelDuplexHandler {
     }
 
     private boolean mayRead() {
-        return isLingering || (!isPaused && channel.isWritable());
+        return !isInputEnded && (isLingering || (!isPaused && channel.isWritable()));
     }
 
     private void tick() {
@@ -157,11 +158,30 @@ final class Connection extends ChannelDuplexHandler {
         }
     }
 
-    /** Netty's decoders ask for more input even if automatic reading is off. After the input's end, epoll would fail. */
+    /** Netty's decoders ask for more input even if automatic reading is off.  */
     @Override
     public void read(ChannelHandlerContext context) {
-        if (mayRead() && !isInputEnded) {
+        if (mayRead()) {
             context.read();
+        }
+    }
+
+    /**
+     * Once the input has ended, Netty 4.2.18 removes the socket from epoll whenever no write is pending, and then fails
+     * to wait for room for the next one. A new registration can wait once more.
+     */
+    @Override
+    public void flush(ChannelHandlerContext context) {
+        if (!isInputEnded || !channel.isActive()) {
+            context.flush();
+        } else if (!isRegistering) {
+            isRegistering = true;
+            channel.config().setAutoRead(false).setWriteSpinCount(Integer.MAX_VALUE); // yielding ends the wait too
+            context.deregister()
+                    .addListener(left -> channel.eventLoop().register(channel).addListener(back -> {
+                        isRegistering = false;
+                        context.flush();
+                    }));
         }
     }
 

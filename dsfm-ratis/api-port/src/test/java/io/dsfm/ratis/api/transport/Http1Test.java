@@ -61,19 +61,24 @@ final class Http1Test {
     }
 
     @Test
-    void aResponseThatExceedsTheSocketsBuffersFollowsAHalfClose() throws Exception {
-        client.send(POST + "Content-Type: application/proto\r\nContent-Length: 6\r\n\r\n")
-                .send(note("hold").toByteArray())
-                .socket
-                .shutdownOutput();
+    void responsesThatExceedTheSocketsBuffersFollowAHalfClose() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            client.send(POST + "Content-Type: application/proto\r\nContent-Length: 6\r\n\r\n")
+                    .send(note("hold").toByteArray());
+        }
+        client.socket.shutdownOutput();
         EchoPort.Call held = port.nextCall();
         try (RawHttp1 other = new RawHttp1(port.port())) {
             other.send(say("other")).read().assertEchoes("other"); // by now the port has seen the half-close
+            port.nextCall();
         }
 
         held.answer().complete(Answer.ok(new byte[16 << 20], 1));
 
         assertThat(client.read().body().length).isEqualTo(16 << 20);
+        port.nextCall().answer().complete(Answer.ok(new byte[16 << 20], 2));
+        assertThat(client.read().body().length).isEqualTo(16 << 20);
+        assertThat(client.isEnded()).isTrue();
     }
 
     @Test
