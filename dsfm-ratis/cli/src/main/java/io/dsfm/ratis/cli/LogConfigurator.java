@@ -97,11 +97,6 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
         RATIS.forEach((name, level) -> context.getLogger(name).setLevel(Level.toLevel(ratis, level)));
         // In-process channels log a stack trace if the peer's event loop has already stopped.
         context.getLogger("io.netty.channel.local.LocalChannel").setLevel(Level.ERROR);
-        if (!root.isDebugEnabled()) {
-            // grpc-java logs a stack trace for each caller of the API port that disconnects or breaks the protocol.
-            context.getLogger("io.grpc.netty").setLevel(Level.ERROR);
-            context.getLogger("io.dsfm.shaded.io.grpc.netty").setLevel(Level.ERROR);
-        }
         // Kafka's clients log their configuration and every connection attempt. The exporter reports failures itself.
         context.getLogger("org.apache.kafka").setLevel(root.isDebugEnabled() ? Level.WARN : Level.OFF);
     }

@@ -56,7 +56,8 @@ public final class Listener implements AutoCloseable {
     private static final long PING_SECONDS = 60;
 
     /** These log a stack trace for each malformed frame. The references keep their levels from being collected. */
-    private static final List<Logger> NOISY = Stream.of(".NettyServerHandler", ".NettyServerTransport.connections")
+    private static final List<Logger> NOISY = Stream.of(
+                    ".NettyServerHandler", ".NettyServerStream", ".NettyServerTransport.connections")
             .map(name -> Logger.getLogger(NettyServerBuilder.class.getPackageName() + name))
             .toList();
 
