@@ -50,6 +50,9 @@ final class ExportCommand extends SubscriberCommand {
     @Mixin
     private JdbcOptions jdbc;
 
+    @Mixin
+    private KafkaOptions kafka;
+
     @Option(names = "--user", paramLabel = "USER", description = "The user name for the sink.")
     private @Nullable String user;
 
@@ -95,7 +98,7 @@ final class ExportCommand extends SubscriberCommand {
     @Override
     public Integer call() throws Exception {
         requireNoUnknown();
-        Destination destination = destination(List.of(jdbc));
+        Destination destination = destination(List.of(jdbc, kafka));
         StreamOptions options = streamOptions()
                 .from(Objects.requireNonNullElse(from, 1L))
                 .source(StreamOptions.Source.LEADER) // never lags, and has the results that the clients got

@@ -105,6 +105,9 @@ public final class KafkaSettings {
 
     private static void validate(String key, String value) {
         List<String> accepted = FIXED.get(key);
+        if (key.equals("retries") && value.equals("0")) {
+            accepted = List.of();
+        }
         if (accepted != null && !accepted.contains(value.toLowerCase(Locale.ROOT))) {
             throw new IllegalArgumentException("exactly-once delivery does not allow the Kafka setting " + key + "="
                     + value + "; remove it" + (accepted.isEmpty() ? "" : ", or set it to " + accepted.get(0)));
@@ -112,9 +115,12 @@ public final class KafkaSettings {
         for (ConfigDef definition : DEFINITIONS) {
             ConfigDef.ConfigKey known = definition.configKeys().get(key);
             // A config provider replaces its variables later.
-            if (known != null && known.validator != null && !value.contains("${")) {
+            if (known != null && accepted == null && !value.contains("${")) {
                 try {
-                    known.validator.ensureValid(key, ConfigDef.parseType(key, value, known.type));
+                    Object parsed = ConfigDef.parseType(key, value, known.type);
+                    if (known.validator != null) {
+                        known.validator.ensureValid(key, parsed);
+                    }
                 } catch (ConfigException e) {
                     throw new IllegalArgumentException("invalid Kafka setting: " + e.getMessage(), e);
                 }

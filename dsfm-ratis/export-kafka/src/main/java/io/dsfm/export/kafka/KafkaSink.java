@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaSink implements Sink {
 
     private static final int TOPIC_CHARS_MAX = 249 - Topics.POSITION_SUFFIX.length();
-    private static final byte[] POSITION_KEY = CheckpointReader.KEY.getBytes(UTF_8);
+    private static final String POSITION_KEY = "position";
     private static final Duration TOPIC_CHECK_INTERVAL = Duration.ofMillis(500);
 
     /** Time to abort an open transaction, which would otherwise block consumers until it times out. */
@@ -54,26 +55,26 @@ public final class KafkaSink implements Sink {
     private final KafkaSettings settings;
     private final String topic;
     private final EventFormat format;
-    private final boolean mayAppend;
 
     private @Nullable Admin admin;
     private @Nullable Topics topics;
-    private @Nullable CheckpointReader reader;
+    private @Nullable LastRecord reader;
     private @Nullable Producer<byte[], byte[]> producer;
 
     /** The offset after the last committed event. */
     private long offsetEnd;
+
+    /** The sequence of the topic's last event if the export has no position, as after its deletion; otherwise 0. */
+    private long foundSequence;
 
     private long topicsCheckedNanos;
 
     /**
      * Creates a sink without connecting. Missing topics are created with the brokers' default replication factor.
      *
-     * @param mayAppend whether to accept a topic that has records but no stored position. Otherwise that stops the
-     *     export, because the position may have been deleted, and the events would be duplicated.
      * @throws IllegalArgumentException if the topic's name is invalid
      */
-    public KafkaSink(KafkaSettings settings, String topic, EventFormat format, boolean mayAppend) {
+    public KafkaSink(KafkaSettings settings, String topic, EventFormat format) {
         if (!topic.matches("[a-zA-Z0-9._-]{1," + TOPIC_CHARS_MAX + "}") || topic.matches("\\.\\.?")) {
             throw new IllegalArgumentException("invalid topic name: found '" + topic + "'; accepted: 1 to "
                     + TOPIC_CHARS_MAX + " characters of a-z, A-Z, 0-9, '.', '_' and '-'");
@@ -81,16 +82,15 @@ public final class KafkaSink implements Sink {
         this.settings = settings;
         this.topic = topic;
         this.format = format;
-        this.mayAppend = mayAppend;
     }
 
     @Override
     public Checkpoint read() throws SinkException {
         return call(() -> {
             if (reader == null) {
-                reader = newReader(prepareTopics());
+                reader = newReader(prepareTopics().positions(), POSITION_KEY::equals);
             }
-            StoredCheckpoint stored = reader.readStable();
+            StoredCheckpoint stored = decode(reader.stable());
             return stored == null ? Checkpoint.NONE : stored.checkpoint();
         });
     }
@@ -106,33 +106,43 @@ public final class KafkaSink implements Sink {
                     new ByteArraySerializer(),
                     new ByteArraySerializer()));
             producer.initTransactions();
-            // Before the checkpoint: if another exporter takes over now, its first events must not look foreign.
-            boolean hasRecords = found.events().offsetEnd(admin()) > 0;
-            StoredCheckpoint stored;
-            try (CheckpointReader fresh = newReader(found)) {
-                // The last stable offset is not enough: an unrelated open transaction would hide later checkpoints.
-                stored = fresh.readTo(found.positions().offsetEnd(admin()));
+            StoredCheckpoint stored = decode(readLast(found.positions(), POSITION_KEY::equals));
+            Checkpoint checkpoint = Checkpoint.NONE;
+            offsetEnd = 0;
+            if (stored != null) {
+                found.requireContinues(stored, found.events().offsetEnd(admin()));
+                checkpoint = stored.checkpoint();
+                offsetEnd = stored.offsetEnd();
             }
-            if (stored == null) {
-                return begin(found, hasRecords);
-            }
-            found.requireContinues(stored, found.events().offsetEnd(admin()));
-            offsetEnd = stored.offsetEnd();
-            return stored.checkpoint();
+            foundSequence =
+                    checkpoint.position() == null ? EventJson.sequence(readLast(found.events(), key -> true)) : 0;
+            return checkpoint;
         });
     }
 
-    /** Commits an empty checkpoint, so that a topic with our records, even aborted ones, always has a checkpoint. */
-    private Checkpoint begin(Topics found, boolean hasRecords) throws SinkException {
-        if (hasRecords && !mayAppend) {
+    /** Reads beyond the last stable offset, where an unrelated open transaction would hide committed records. */
+    private byte @Nullable [] readLast(Topics.Topic from, Predicate<@Nullable String> isWanted)
+            throws SinkException, ExecutionException, InterruptedException {
+        try (LastRecord last = newReader(from, isWanted)) {
+            return last.before(from.offsetEnd(admin()));
+        }
+    }
+
+    private @Nullable StoredCheckpoint decode(byte @Nullable [] value) throws SinkException {
+        try {
+            return value == null ? null : StoredCheckpoint.decode(value);
+        } catch (IllegalArgumentException e) {
             throw new SinkException(
                     Kind.PERMANENT,
-                    "the topic has records but no export position, so events could be duplicated: topic=" + topic + "; "
-                            + found.howToStartOver() + "; to append, pass --from with the first sequence to export");
+                    "the stored position has an unknown format: topic=" + positionTopic(topic)
+                            + "; if a newer version of DSFM wrote it, use that version",
+                    e);
         }
-        offsetEnd = 0;
-        write(List.of(), Checkpoint.NONE);
-        return Checkpoint.NONE;
+    }
+
+    /** Returns the name of the topic that holds the position of the export to {@code topic}. */
+    public static String positionTopic(String topic) {
+        return topic + Topics.POSITION_SUFFIX;
     }
 
     @Override
@@ -141,6 +151,23 @@ public final class KafkaSink implements Sink {
         for (StreamResult result : results) {
             events.addAll(format.events(result));
         }
+        if (!results.isEmpty() && results.get(0).sequence() <= foundSequence) {
+            // This fails as fenced if another exporter wrote those events after the position was read.
+            commit(List.of(), Checkpoint.NONE);
+            throw new SinkException(
+                    Kind.PERMANENT,
+                    "the topic already has events, but no export position: topic=" + topic + ", newest=" + foundSequence
+                            + ", next=" + results.get(0).sequence()
+                            + "; if they are this group's, continue with --from "
+                            + (foundSequence + 1) + "; otherwise choose another --topic");
+        }
+        commit(events, checkpoint);
+        if (!results.isEmpty()) {
+            foundSequence = 0;
+        }
+    }
+
+    private void commit(List<JsonEvent> events, Checkpoint checkpoint) throws SinkException {
         offsetEnd = call(() -> {
             Topics found = Objects.requireNonNull(topics, "write before fence");
             if (System.nanoTime() - topicsCheckedNanos > TOPIC_CHECK_INTERVAL.toNanos()) {
@@ -149,7 +176,7 @@ public final class KafkaSink implements Sink {
             }
             long startNanos = System.nanoTime();
             try {
-                return commit(found, events, checkpoint);
+                return transact(found, events, checkpoint);
             } catch (InterruptException e) {
                 throw e;
             } catch (KafkaException | ExecutionException | IllegalStateException e) {
@@ -159,7 +186,7 @@ public final class KafkaSink implements Sink {
     }
 
     /** Returns the offset after the last event. */
-    private long commit(Topics found, List<JsonEvent> events, Checkpoint checkpoint)
+    private long transact(Topics found, List<JsonEvent> events, Checkpoint checkpoint)
             throws SinkException, ExecutionException, InterruptedException {
         Producer<byte[], byte[]> writer = Objects.requireNonNull(producer, "write before fence");
         writer.beginTransaction();
@@ -178,7 +205,8 @@ public final class KafkaSink implements Sink {
             end = Math.max(end, offset + 1); // the offset is unknown if the broker saw the batch twice
         }
         byte[] value = new StoredCheckpoint(checkpoint, found.events().id(), end).encode();
-        var unused = writer.send(new ProducerRecord<>(found.positions().name(), 0, POSITION_KEY, value));
+        var unused =
+                writer.send(new ProducerRecord<>(found.positions().name(), 0, POSITION_KEY.getBytes(UTF_8), value));
         writer.commitTransaction(); // fails if a send has failed
         return end;
     }
@@ -216,11 +244,12 @@ public final class KafkaSink implements Sink {
         return topics;
     }
 
-    private CheckpointReader newReader(Topics found) throws SinkException {
-        return new CheckpointReader(
+    private LastRecord newReader(Topics.Topic from, Predicate<@Nullable String> isWanted) throws SinkException {
+        return new LastRecord(
                 create(() -> new KafkaConsumer<>(
                         settings.consumer(), new StringDeserializer(), new ByteArrayDeserializer())),
-                found.positions().partition(),
+                from.partition(),
+                isWanted,
                 settings.callTimeout());
     }
 
@@ -276,7 +305,7 @@ public final class KafkaSink implements Sink {
     }
 
     private void closeReader() {
-        CheckpointReader closing = reader;
+        LastRecord closing = reader;
         reader = null;
         if (closing != null) {
             closing.close();

@@ -26,11 +26,11 @@ record Topics(Topic events, Topic positions, int maxMessageBytes) {
 
     static final String POSITION_SUFFIX = ".dsfm-position";
 
-    /** Every start reads the whole position topic. These settings let compaction keep it at a few megabytes. */
+    /** With Kafka's defaults, each commit would stay on disk for a week, or until a gigabyte is full. */
     private static final Map<String, String> POSITION_CONFIG = Map.of(
             "cleanup.policy", "compact",
-            "segment.bytes", "1048576",
-            "delete.retention.ms", "60000");
+            "segment.bytes", "8388608",
+            "delete.retention.ms", "600000");
 
     private static final int DEFAULT_MESSAGE_BYTES = 1024 * 1024;
     private static final long POLL_MILLIS = 50;
@@ -145,11 +145,9 @@ record Topics(Topic events, Topic positions, int maxMessageBytes) {
         } else {
             return;
         }
-        throw new SinkException(Kind.PERMANENT, problem + "; " + howToStartOver());
-    }
-
-    String howToStartOver() {
-        return "to export all events again, use a new topic, or delete both " + events.name() + " and "
-                + positions.name();
+        throw new SinkException(
+                Kind.PERMANENT,
+                problem + "; choose another --topic, or stop all exporters and delete " + positions.name()
+                        + " to start a new export");
     }
 }
