@@ -930,6 +930,7 @@
             <modules>
                 <module>dsfm-ratis/bench/ledger</module>
                 <module>dsfm-ratis/bench/peers</module>
+                <module>dsfm-ratis/export-tests</module>
             </modules>
             <properties>
                 <test.archive.skip>${skipITs}</test.archive.skip>
