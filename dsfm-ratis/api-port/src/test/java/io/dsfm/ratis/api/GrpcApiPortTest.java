@@ -31,6 +31,8 @@ import io.grpc.reflection.v1.ServiceResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -99,6 +101,16 @@ final class GrpcApiPortTest {
         assertThat(stub.call(OPEN, REQUEST).end()).isEqualTo("RESOURCE_EXHAUSTED not-executed");
         assertThat(stub.call(GET, REQUEST).end()).isEqualTo("RESOURCE_EXHAUSTED not-executed");
         assertThat(health("fixture.Ledger")).isEqualTo(ServingStatus.SERVING);
+        assertThat(postJson(OPEN)).contains("resource_exhausted");
+        assertThat(postJson("grpc.health.v1.Health/Check")).contains("\"SERVING\"");
+    }
+
+    private String postJson(String method) throws Exception {
+        try (Socket socket = new Socket("127.0.0.1", host.api().address().port())) {
+            String request = "POST /" + method + " HTTP/1.0\r\nContent-Type: application/json\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @Test

@@ -7,7 +7,9 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.dsfm.ratis.config.HostPort;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -50,8 +52,11 @@ final class Stub implements AutoCloseable {
     private final ManagedChannel channel;
 
     Stub(HostPort address) {
-        channel = NettyChannelBuilder.forAddress(address.host(), address.port())
-                .usePlaintext()
+        this(address, InsecureChannelCredentials.create());
+    }
+
+    Stub(HostPort address, ChannelCredentials credentials) {
+        channel = NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
                 .flowControlWindow(64 << 10)
                 .directExecutor()
                 .build();

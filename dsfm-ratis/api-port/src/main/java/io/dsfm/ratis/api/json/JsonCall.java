@@ -14,6 +14,7 @@ import io.dsfm.service.text.JsonMessages;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +74,10 @@ public final class JsonCall {
      * @param eventLoop the thread that calls this method, and that calls {@code respond} exactly once
      */
     public void run(byte[] body, Executor eventLoop, Consumer<Response> respond) {
-        Admission.Permit permit = api.admission().tryAdmit();
+        // A health check is answered at once. Under overload it must still be, or a probe would remove the node.
+        boolean isProbe =
+                method.descriptor().getService().getFullName().equals("grpc.health.v1.Health") && isInline(body);
+        Admission.Permit permit = (isProbe ? new Admission(1, Integer.MAX_VALUE) : api.admission()).tryAdmit();
         if (permit == null) {
             respond.accept(api.refuse(api.admission().tooManyCalls()));
         } else if (!permit.tryReserve(body.length)) {
@@ -98,10 +102,10 @@ public final class JsonCall {
         }
 
         void start(byte[] body) {
-            if (isGzip || (type.isJson() && body.length > INLINE_BYTES_MAX)) {
-                api.worker().execute(() -> forward(body));
-            } else {
+            if (isInline(body)) {
                 forward(body);
+            } else {
+                api.worker().execute(() -> forward(body));
             }
         }
 
@@ -125,14 +129,22 @@ public final class JsonCall {
 
         private void onAnswer(Answer answer) {
             if (!type.isJson() || answer.response().length <= INLINE_BYTES_MAX) {
-                eventLoop.execute(() -> finish(answer, encode(answer)));
+                onEventLoop(() -> finish(answer, encode(answer)));
             } else if (permit.tryReserve(answer.response().length)) {
                 api.worker().execute(() -> {
                     Response response = encode(answer);
-                    eventLoop.execute(() -> finish(answer, response));
+                    onEventLoop(() -> finish(answer, response));
                 });
             } else { // the call has been executed, so it cannot be refused; slow down its connection instead
-                eventLoop.execute(() -> finish(answer, encode(answer)));
+                onEventLoop(() -> finish(answer, encode(answer)));
+            }
+        }
+
+        private void onEventLoop(Runnable step) {
+            try {
+                eventLoop.execute(step);
+            } catch (RejectedExecutionException e) {
+                permit.close(); // the port has closed, and with it the connection
             }
         }
 
@@ -141,6 +153,10 @@ public final class JsonCall {
             api.methods().onAnswered(answer, System.nanoTime() - startNanos);
             respond.accept(response);
         }
+    }
+
+    private boolean isInline(byte[] body) {
+        return !isGzip && (!type.isJson() || body.length <= INLINE_BYTES_MAX);
     }
 
     private byte[] decode(byte[] body) throws Refusal {

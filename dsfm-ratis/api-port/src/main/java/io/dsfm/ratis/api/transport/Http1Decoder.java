@@ -17,12 +17,15 @@ final class Http1Decoder extends HttpRequestDecoder {
 
     private static final int PIECE_BYTES_MAX = 64 << 10;
 
+    private final Runnable onWaiting;
     private boolean isPaused;
     private boolean hasStarted;
     private long startedNanos;
 
-    Http1Decoder() {
+    /** {@code onWaiting} runs when bytes have to wait for the current request's response. */
+    Http1Decoder(Runnable onWaiting) {
         super(new HttpDecoderConfig().setMaxHeaderSize(Limits.HEADER_BYTES).setMaxChunkSize(PIECE_BYTES_MAX));
+        this.onWaiting = onWaiting;
     }
 
     /** Whether the first byte of a request has been decoded. */
@@ -56,6 +59,7 @@ final class Http1Decoder extends HttpRequestDecoder {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
         if (isPaused) {
+            onWaiting.run();
             return;
         }
         if (!hasStarted && in.forEachByte(next -> next == '\r' || next == '\n') >= 0) {

@@ -81,13 +81,6 @@ final class Http1Handler extends ChannelDuplexHandler {
     }
 
     @Override
-    public void channelReadComplete(ChannelHandlerContext context) {
-        if (exchange != null && exchange.isRead && decoder.hasWaitingBytes()) {
-            connection.pauseReading(true);
-        }
-    }
-
-    @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             isInputEnded = true;
@@ -127,14 +120,13 @@ final class Http1Handler extends ChannelDuplexHandler {
         Limits limits = connection.limits();
         boolean isSlow = decoder.hasStarted()
                 && now - decoder.startedNanos() >= limits.request().toNanos();
+        boolean isIdle = !decoder.hasStarted()
+                && (exchange == null || exchange.isAnswered)
+                && now - idleNanos >= limits.idle().toNanos();
         if (exchange != null && exchange.call != null) {
             exchange.checkTime(exchange.call, isSlow);
-        } else if (isSlow) {
+        } else if (isSlow || isIdle) {
             context.close();
-        } else if (!decoder.hasStarted() && (exchange == null || exchange.isAnswered)) {
-            if (now - idleNanos >= limits.idle().toNanos()) {
-                context.close();
-            }
         }
     }
 

@@ -71,6 +71,8 @@ final class Http2Router extends Http2FrameListenerDecorator {
     /** The streams whose request has not ended, by id. */
     private final Map<Integer, Incoming> streams = new HashMap<>();
 
+    private int lastId;
+
     private Http2Router(
             ChannelHandlerContext context,
             Http2ConnectionHandler http2,
@@ -126,7 +128,8 @@ final class Http2Router extends Http2FrameListenerDecorator {
             int padding,
             boolean isEnd)
             throws Http2Exception {
-        if (!streams.containsKey(id)) { // otherwise these are trailers
+        if (id > lastId) { // otherwise these are trailers
+            lastId = id;
             begin(id, headers);
         }
         if (isEnd) {

@@ -91,7 +91,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void startHttp1(ChannelPipeline pipeline) {
         Connection connection = pipeline.get(Connection.class);
-        Http1Decoder decoder = new Http1Decoder();
+        Http1Decoder decoder = new Http1Decoder(() -> connection.pauseReading(true));
         pipeline.removeLast();
         pipeline.addLast(
                 new HttpResponseEncoder(),
