@@ -169,7 +169,7 @@ final class FirstStateMachineIT {
         assertThat(listed).hasSizeGreaterThan(10);
         List<Command> commands = new ArrayList<>();
         for (Command command : listed) {
-            if (command.line().startsWith("./dsfm transfer")) {
+            if (command.line().startsWith("./dsfm transfer") || command.line().startsWith("pay() ")) {
                 commands.add(new Command(AWAIT_ALL_NODES, List.of()));
             } else if (command.line().equals("./dsfm activate 2")) {
                 commands.add(new Command(AWAIT_SHADOWS, List.of()));
