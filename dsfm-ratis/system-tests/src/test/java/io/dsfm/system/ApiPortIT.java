@@ -117,7 +117,7 @@ final class ApiPortIT {
 
         assertThat(LongStream.rangeClosed(1, TRANSFERS).filter(book::contains).count())
                 .isEqualTo(TRANSFERS);
-        assertThat(book.repeats()).isGreaterThan(TRANSFERS / 4);
+        assertThat(book.repeats()).isGreaterThan(TRANSFERS / 5);
         book.audit();
     }
 

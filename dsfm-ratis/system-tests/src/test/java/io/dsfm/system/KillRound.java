@@ -31,8 +31,8 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class KillRound implements AutoCloseable {
 
-    private static final int CALLERS_PER_PROTOCOL = 24;
-    private static final int TRANSFERS_PER_REPEAT = 4;
+    private static final int CALLERS_PER_PROTOCOL = 64;
+    private static final int TRANSFERS_PER_REPEAT = 8;
     /** Numbers the transfers without a key, above all others. */
     private static final AtomicLong UNKEYED = new AtomicLong(100_000);
 

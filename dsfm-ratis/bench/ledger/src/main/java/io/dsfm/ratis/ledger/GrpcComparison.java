@@ -2,8 +2,11 @@ package io.dsfm.ratis.ledger;
 
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeProcess;
-import io.dsfm.ratis.config.Api;
-import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.config.NodeConfigWriter;
+import io.dsfm.ratis.config.Overrides;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.LoadGenerator;
 import io.dsfm.ratis.harness.load.Measurement;
@@ -30,6 +33,9 @@ final class GrpcComparison implements Callable<Integer> {
 
     private static final String NATIVE = "native client";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** The default key table would not hold five minutes of keys at full speed. */
+    private static final String KEY_RETENTION = "10s";
 
     @Mixin
     LedgerBench.Common common;
@@ -68,8 +74,7 @@ final class GrpcComparison implements Callable<Integer> {
                 Requests.TABLES,
                 LedgerBench.scratchDirectory(),
                 window,
-                config -> config.withApi(
-                        Api.at(new HostPort("127.0.0.1", FreePorts.find(1).get(0)))))) {
+                GrpcComparison::configure)) {
             group.openAccounts(accounts);
             for (NodeProcess node : group.cluster().nodes()) {
                 senders.put(
@@ -90,6 +95,19 @@ final class GrpcComparison implements Callable<Integer> {
             return 0;
         } finally {
             senders.values().forEach(GrpcSender::close);
+        }
+    }
+
+    private static NodeConfig configure(NodeConfig config) {
+        Map<String, String> settings = Map.of(
+                "api.address", "127.0.0.1:" + FreePorts.find(1).get(0), "idempotency.min-retention", KEY_RETENTION);
+        try {
+            return NodeConfigReader.parse(
+                    NodeConfigWriter.format(config),
+                    config.dataDirectory().resolveSibling("node.yaml"),
+                    new Overrides(Map.of(), settings, true));
+        } catch (ConfigException e) {
+            throw new IllegalStateException(e);
         }
     }
 
