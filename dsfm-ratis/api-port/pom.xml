@@ -73,6 +73,9 @@
             <plugin>
                 <groupId>io.github.ascopes</groupId>
                 <artifactId>protobuf-maven-plugin</artifactId>
+                <configuration>
+                    <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
+                </configuration>
             </plugin>
         </plugins>
     </build>

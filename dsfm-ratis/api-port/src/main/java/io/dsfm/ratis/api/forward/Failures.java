@@ -38,10 +38,10 @@ final class Failures {
         return switch (reason) {
             case KEY_REUSED, INVALID -> Code.INVALID_ARGUMENT;
             case KEY_TABLE_FULL, TOO_LARGE, OVERLOADED -> Code.RESOURCE_EXHAUSTED;
-            case KEYS_UNSUPPORTED -> Code.FAILED_PRECONDITION;
             case DEADLINE -> Code.DEADLINE_EXCEEDED;
             case NOT_PERMITTED -> Code.PERMISSION_DENIED;
-            case CLOSED -> Code.UNAVAILABLE;
+            // Keys work as soon as every member has been reached and runs a recent version.
+            case CLOSED, KEYS_UNSUPPORTED -> Code.UNAVAILABLE;
             case OTHER -> other;
         };
     }
