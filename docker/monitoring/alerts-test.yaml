@@ -92,3 +92,20 @@ tests:
       - {series: 'dsfm_differences_total{group="g", node="n1"}', values: '1x10'}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="DsfmInstancesDiffer"})', eval_time: 1m, exp_samples: [{value: 1}]}
+
+  - name: exports that fail over, lag and stop
+    interval: 10s
+    input_series:
+      - {series: 'dsfm_export_active{job="x", sink="healthy", instance="a"}', values: '1x20 stale'}
+      - {series: 'dsfm_export_active{job="x", sink="healthy", instance="b"}', values: '0x22 1x40'}
+      - {series: 'dsfm_export_lag_seconds{job="x", sink="healthy", instance="b"}', values: '0x20 5 0x40'}
+      - {series: 'dsfm_export_lag_seconds{job="x", sink="healthy", instance="cut-off"}', values: '0+10x60'}
+      - {series: 'dsfm_export_active{job="x", sink="slow", instance="c"}', values: '1x60'}
+      - {series: 'dsfm_export_lag_seconds{job="x", sink="slow", instance="c"}', values: '0+5x60'}
+      - {series: 'dsfm_export_active{job="x", sink="stopped", instance="d"}', values: '1x5 stale'}
+    promql_expr_test:
+      - expr: 'group by (alertname, sink) (max_over_time(ALERTS{alertstate="firing"}[8m]))'
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="DsfmExportLagging", sink="slow"}', value: 1}
+          - {labels: '{alertname="DsfmExportInactive", sink="stopped"}', value: 1}

@@ -100,3 +100,20 @@ groups:
         annotations:
           summary: The certificate of node {{ $labels.node }} of group {{ $labels.group }} expires within two weeks
           description: Run `dsfm status` to see which certificate or CA it is, and replace the file. No restart is needed.
+
+      # Scrape exporters under another job name than the nodes. The exporters of one sink share the label `sink`.
+      - alert: DsfmExportLagging
+        expr: min by (job, sink) (dsfm_export_lag_seconds) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The export to {{ $labels.sink }} is more than a minute behind
+          description: The sink or the group is down, or the sink is too slow. Check the exporter's log, and act before the missing results fall out of the retained stream.
+
+      - alert: DsfmExportInactive
+        expr: group by (job, sink) (last_over_time(dsfm_export_active[1d])) unless on (job, sink) dsfm_export_active == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No exporter is writing to {{ $labels.sink }}
+          description: All of its exporters have stopped, or cannot reach the sink or the group. The last lines of an exporter's log say why, and what to do.

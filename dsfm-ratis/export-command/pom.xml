@@ -43,8 +43,7 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
-            <artifactId>dsfm-export</artifactId>
-            <type>test-jar</type>
+            <artifactId>dsfm-service</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

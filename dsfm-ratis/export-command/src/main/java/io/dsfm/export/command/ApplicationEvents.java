@@ -148,7 +148,7 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
         return partial != null
                 ? partial
                 : new Converted(
-                        isService ? Integer.toString(event.type()) : name(event, formats.get(0)),
+                        isService ? words(event, formats.get(0))[0] : name(event, formats.get(0)),
                         "{\"base64\":\"" + Base64.getEncoder().encodeToString(event.payload()) + "\"}");
     }
 
@@ -158,9 +158,7 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
         String name = name(event, format);
         if (isService && (fields.isEmpty() || name.contains("+"))) {
             // Only the text tells an empty message from an unknown one, and which of two messages with one type it is.
-            String[] text = format.text()
-                    .formatEvent(event.type(), ByteBuffer.wrap(event.payload()))
-                    .split(" ", 2);
+            String[] text = words(event, format);
             if (text.length < 2 || text[1].startsWith("(")) {
                 return null;
             }
@@ -169,6 +167,13 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
             return null;
         }
         return new Converted(name, escapeLoneSurrogates(mapper.writeValueAsString(fields)));
+    }
+
+    /** Splits a service's text for the event into its name and the rest. */
+    private static String[] words(StreamResult.Event event, Format format) {
+        return format.text()
+                .formatEvent(event.type(), ByteBuffer.wrap(event.payload()))
+                .split(" ", 2);
     }
 
     private static String name(StreamResult.Event event, Format format) {

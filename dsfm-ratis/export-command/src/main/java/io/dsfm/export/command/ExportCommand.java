@@ -85,7 +85,7 @@ final class ExportCommand extends SubscriberCommand {
             names = "--http",
             paramLabel = "HOST:PORT",
             converter = AddressConverter.class,
-            description = "Serve /metrics, /healthz and /readyz at this address.")
+            description = "Serve /metrics, /livez and /readyz at this address.")
     private @Nullable HostPort http;
 
     /** Collected here, because picocli's message would repeat a misplaced password. */

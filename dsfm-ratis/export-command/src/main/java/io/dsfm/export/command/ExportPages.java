@@ -30,8 +30,8 @@ final class ExportPages {
                         "/metrics",
                         accept -> completedFuture(new HttpReply(
                                 200, PROMETHEUS, metrics(sink, status.get()).getBytes(UTF_8))),
-                        "/healthz",
-                        accept -> completedFuture(HttpReply.text(200, "running")),
+                        "/livez",
+                        accept -> completedFuture(HttpReply.text(200, "alive")),
                         "/readyz",
                         accept -> completedFuture(readiness(status.get()))),
                 Map.of(),

@@ -1,0 +1,181 @@
+package io.dsfm.export.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dsfm.export.SinkException;
+import io.dsfm.export.SinkException.Kind;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("slow")
+@Timeout(120)
+final class PostgresSinkTest extends JdbcSinkContract {
+
+    private static Postgres postgres;
+
+    @BeforeAll
+    static void startServer() throws IOException, InterruptedException {
+        postgres = Postgres.create();
+    }
+
+    @AfterAll
+    static void stopServer() throws IOException {
+        if (postgres != null) {
+            postgres.close();
+        }
+    }
+
+    @Override
+    Connection connect() throws SQLException {
+        return postgres.connect();
+    }
+
+    private JdbcSink sink(String url, String user, String password) {
+        return closeLater(JdbcSink.builder(() -> DriverManager.getConnection(url, user, password))
+                .redact(password)
+                .events(table, FORMAT));
+    }
+
+    @Test
+    void endsTheTransactionOfAFrozenExporter() throws Exception {
+        CompletableFuture<Void> frozen = new CompletableFuture<>();
+        CompletableFuture<Void> woken = new CompletableFuture<>();
+        JdbcSink first = closeLater(
+                JdbcSink.builder(this::connect).timeout(Duration.ofHours(1)).events(table, result -> {
+                    frozen.complete(null);
+                    woken.join();
+                    return FORMAT.events(result);
+                }));
+        first.fence();
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        try {
+            Future<?> late = thread.submit(() -> assertFails(Kind.TRANSIENT, "", () -> write(first, 1, "\"late\"")));
+            frozen.get();
+            JdbcSink second = sink();
+            assertThat(second.read().position()).isNull();
+            while (!tryFence(second)) {
+                second.disconnect(); // on a busy machine, the terminated session holds its lock a little longer
+            }
+            write(second, 1, "1");
+            woken.complete(null);
+            late.get();
+        } finally {
+            woken.complete(null);
+            thread.shutdown();
+        }
+        assertThat(events()).containsExactly("1");
+    }
+
+    private static boolean tryFence(JdbcSink sink) {
+        try {
+            sink.fence();
+            return true;
+        } catch (SinkException e) {
+            assertThat(e.kind()).isEqualTo(Kind.TRANSIENT);
+            return false;
+        }
+    }
+
+    @Test
+    void noticesAnErrorThatTheWriterSwallowed() throws Exception {
+        JdbcSink sink = closeLater(JdbcSink.builder(
+                        () -> DriverManager.getConnection(postgres.url(), Postgres.USER, Postgres.PASSWORD))
+                .readModel(table, (connection, results) -> {
+                    try (Statement statement = connection.createStatement()) {
+                        statement.execute("SELECT 1 / 0");
+                    } catch (SQLException e) {
+                        // the mistake under test
+                    }
+                }));
+        sink.fence();
+
+        assertThatThrownBy(() -> write(sink, 1)).hasMessageContaining("25P02");
+    }
+
+    @Test
+    void timesOutWhenTheServerDoesNotAnswer() throws Exception {
+        JdbcSink sink = closeLater(JdbcSink.builder(this::connect)
+                .timeout(Duration.ofSeconds(1))
+                .readModel(table, (connection, results) -> {
+                    try (Statement statement = connection.createStatement()) {
+                        statement.execute("SET statement_timeout = 0");
+                        statement.execute("SELECT pg_sleep(600)");
+                    }
+                }));
+        while (!tryFence(sink)) {
+            sink.disconnect();
+        }
+
+        assertFails(Kind.TRANSIENT, "", () -> write(sink, 1));
+    }
+
+    @Test
+    void aKilledServerIsAnOutage() throws Exception {
+        JdbcSink sink = fenced();
+        write(sink, 1, "1");
+        postgres.kill();
+        try {
+            assertFails(Kind.TRANSIENT, "", () -> write(sink, 2, "2"));
+            sink.disconnect();
+            assertFails(Kind.TRANSIENT, "refused", sink::read);
+        } finally {
+            postgres.start();
+        }
+
+        assertThat(sink.fence().position()).isEqualTo(at(1).position());
+    }
+
+    @Test
+    void mistakesArePermanentAndShowNoPassword() throws Exception {
+        String url = postgres.url();
+        execute("CREATE ROLE reader LOGIN PASSWORD 'p4ss'");
+        assertFails(Kind.PERMANENT, "for user \"***\"", sink(url, "hunter2", "hunter2")::read);
+        assertFails(Kind.PERMANENT, "password", sink(url, Postgres.USER, "")::read);
+        assertFails(Kind.PERMANENT, "3D000", sink(url + "x", "reader", "p4ss")::read);
+        assertFails(Kind.PERMANENT, "sslmode", sink(url + "?sslmode=x", "reader", "p4ss")::read);
+
+        JdbcSink active = fenced();
+        execute("GRANT SELECT ON " + table + " TO reader; GRANT ALL ON " + table + "_position TO reader");
+        assertFails(Kind.PERMANENT, "needs SELECT and INSERT", sink(url, "reader", "p4ss")::fence);
+        write(active, 1, "1"); // not fenced
+
+        execute("GRANT INSERT ON " + table + " TO reader");
+        JdbcSink granted = sink(url, "reader", "p4ss");
+        granted.fence();
+        write(granted, 2, "2");
+    }
+
+    @Test
+    void aJsonbColumnKeepsEventsThatItCannotRepresent() throws Exception {
+        execute("CREATE TABLE " + table + " (sequence bigint, ordinal int, time timestamp, type text, event jsonb)");
+        write(fenced(), 1, "{\"a\":\"\\u0000\"}", "{\"a\":\"\\ud800\"}", "{\"a\":\"\\\\u0000\"}");
+
+        assertThat(column("SELECT coalesce(event->>'@json', event->>'a') FROM " + table + " ORDER BY ordinal"))
+                .containsExactly("{\"a\":\"\\u0000\"}", "{\"a\":\"\\ud800\"}", "\\u0000");
+        assertThat(column("SELECT DISTINCT time::text FROM " + table)).containsExactly("2030-01-31 18:00:00.123456");
+    }
+
+    @Test
+    void aLatin1DatabaseGetsEscapes() throws Exception {
+        execute("CREATE DATABASE postgres1 ENCODING LATIN1 TEMPLATE template0");
+        JdbcSink sink = sink(postgres.url() + "1", Postgres.USER, Postgres.PASSWORD);
+        sink.fence();
+        write(sink, 1, "\"\u20ac\"");
+
+        assertThat(sink.read()).isEqualTo(at(1));
+    }
+}
