@@ -48,6 +48,11 @@ public interface TextFormat {
         return Hexadecimal.format(reply);
     }
 
+    /** Names the kind of request that a reply answers, in one word. Empty by default, and if the reply does not say. */
+    default String formatReplyType(ByteBuffer reply) {
+        return "";
+    }
+
     /** Formats an event as one line. */
     default String formatEvent(int type, ByteBuffer event) {
         return type + " " + Hexadecimal.format(event);

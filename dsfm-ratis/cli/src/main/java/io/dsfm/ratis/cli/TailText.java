@@ -43,9 +43,10 @@ final class TailText {
     private String plain(StreamResult result) {
         String time =
                 TIME.format(Instant.ofEpochSecond(result.timestampNanos() / NANOS, result.timestampNanos() % NANOS));
+        String method = method(result);
         String who = result.isTimer()
                 ? "timer " + result.number()
-                : result.clientId() + "#" + result.number() + "  "
+                : result.clientId() + "#" + result.number() + "  " + (method.isEmpty() ? "" : method + " ")
                         + format.formatReply(ByteBuffer.wrap(result.reply()));
         StringBuilder lines = new StringBuilder();
         lines.append(coloured(1, String.format(Locale.ROOT, "%12d", result.sequence())))
@@ -59,6 +60,10 @@ final class TailText {
                     .append(coloured(36, format.formatEvent(event.type(), ByteBuffer.wrap(event.payload()))));
         }
         return lines.toString();
+    }
+
+    private String method(StreamResult result) {
+        return result.isTimer() ? "" : format.formatReplyType(ByteBuffer.wrap(result.reply()));
     }
 
     private String coloured(int code, String text) {
@@ -76,6 +81,10 @@ final class TailText {
             node.put("timerId", result.number());
         } else {
             node.put("clientId", result.clientId()).put("requestNumber", result.number());
+            String method = method(result);
+            if (!method.isEmpty()) {
+                node.put("method", method);
+            }
             output.putReply(node, result.reply());
         }
         node.put("chainDigest", HexFormat.of().toHexDigits(result.chainDigest()));

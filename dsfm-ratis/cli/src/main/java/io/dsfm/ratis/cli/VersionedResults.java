@@ -26,6 +26,11 @@ record VersionedResults(List<TextFormat> formats) implements TextFormat {
     }
 
     @Override
+    public String formatReplyType(ByteBuffer reply) {
+        return ofReply(reply).formatReplyType(reply);
+    }
+
+    @Override
     public String formatEvent(int type, ByteBuffer event) {
         return ofEvent(type, event).formatEvent(type, event);
     }

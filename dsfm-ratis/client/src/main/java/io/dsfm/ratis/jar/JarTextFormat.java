@@ -33,6 +33,11 @@ record JarTextFormat(TextFormat format, ContextLoader contextLoader) implements 
     }
 
     @Override
+    public String formatReplyType(ByteBuffer reply) {
+        return contextLoader.call(() -> format.formatReplyType(reply));
+    }
+
+    @Override
     public String formatEvent(int type, ByteBuffer event) {
         return contextLoader.call(() -> format.formatEvent(type, event));
     }

@@ -23,9 +23,9 @@ final class JdbcOptions implements Destination {
     private static final String POSTGRESQL = "jdbc:postgresql:";
     private static final String EXAMPLE = "jdbc:postgresql://HOST:5432/DATABASE";
 
-    /** A parameter such as {@code password} or {@code sslpassword}, {@code //user:secret@}, or {@code :user/secret@}. */
+    /** A parameter such as {@code password} or {@code sslpassword}, {@code //user:secret@}, or Oracle's {@code user/secret@}. */
     private static final Pattern SECRET =
-            Pattern.compile("(?i)(password\\d?|passwd|pwd)\\s*(=|%3d)|//[^/?;=@]*:[^?;=]*@|:[^:/@]+/[^/@]+@");
+            Pattern.compile("(?i)(password\\d?|passwd|pwd)\\s*(=|%3d)|//[^/?;=@]*:[^?;=]*@|^jdbc:oracle:[^@]*/[^@]*@");
 
     @Option(names = "--jdbc", paramLabel = "URL", description = "Export to this database, such as " + EXAMPLE + ".")
     private @Nullable String url;

@@ -119,6 +119,12 @@ public final class JsonText implements TextFormat {
     }
 
     @Override
+    public String formatReplyType(ByteBuffer bytes) {
+        Reply reply = reply(bytes);
+        return reply != null && IDENTIFIER.matcher(reply.method()).matches() ? reply.method() : "";
+    }
+
+    @Override
     public String formatEvent(int type, ByteBuffer bytes) {
         Envelope event = envelope(bytes);
         if (event == null) {
