@@ -99,6 +99,13 @@
             <artifactId>junit-jupiter</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- The PostgreSQL fixture. -->
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-export</artifactId>
+            <type>test-jar</type>
+            <scope>test</scope>
+        </dependency>
         <!-- The test ledger. -->
         <dependency>
             <groupId>io.dsfm</groupId>
