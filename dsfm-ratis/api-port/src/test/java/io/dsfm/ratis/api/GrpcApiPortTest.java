@@ -106,7 +106,8 @@ final class GrpcApiPortTest {
     }
 
     private String postJson(String method) throws Exception {
-        try (Socket socket = new Socket("127.0.0.1", host.api().address().port())) {
+        try (Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), host.api().address().port())) {
             String request = "POST /" + method + " HTTP/1.0\r\nContent-Type: application/json\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

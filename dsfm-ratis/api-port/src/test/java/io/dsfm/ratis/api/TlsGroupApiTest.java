@@ -16,6 +16,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -110,7 +111,7 @@ final class TlsGroupApiTest {
 
     @Test
     void plainHttpIsToldToUseTls() throws Exception {
-        try (Socket socket = new Socket("127.0.0.1", port(configs.get(0)))) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(configs.get(0)))) {
             socket.getOutputStream().write(REQUEST.getBytes(UTF_8));
 
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))

@@ -9,5 +9,4 @@ import java.util.Map;
  * @param headers the headers by lower-case name, except those that frame the body
  * @param body the body
  */
-@SuppressWarnings("ArrayRecordComponent") // a response is not copied on its way to the socket
 public record Response(int status, Map<String, String> headers, byte[] body) {}

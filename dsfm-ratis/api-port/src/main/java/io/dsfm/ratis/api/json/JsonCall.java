@@ -74,7 +74,7 @@ public final class JsonCall {
      * @param eventLoop the thread that calls this method, and that calls {@code respond} exactly once
      */
     public void run(byte[] body, Executor eventLoop, Consumer<Response> respond) {
-        // A health check is answered at once. Under overload it must still be, or a probe would remove the node.
+        // A health check is answered immediately. Under overload it must still be, or a probe would remove the node.
         boolean isProbe =
                 method.descriptor().getService().getFullName().equals("grpc.health.v1.Health") && isInline(body);
         Admission.Permit permit = (isProbe ? new Admission(1, Integer.MAX_VALUE) : api.admission()).tryAdmit();

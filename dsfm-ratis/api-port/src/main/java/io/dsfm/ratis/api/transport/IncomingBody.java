@@ -11,7 +11,7 @@ import java.util.Objects;
 
 /**
  * Collects a request's body. Memory is reserved as bytes arrive, not as they are announced. The last piece needs no
- * reservation, because the request is handed on at once: small calls get through even when slow ones fill the budget.
+ * reservation, because the request is handed on immediately: small calls get through even when slow ones fill the budget.
  *
  * <p>Threading: the connection's event loop.
  */

@@ -27,6 +27,7 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -79,10 +80,11 @@ final class EchoPort implements Methods, UnaryMethod, AutoCloseable {
         ServerServiceDefinition service = ServerServiceDefinition.builder("echo.Echo")
                 .addMethod(SAY, (call, headers) -> startGrpc(call))
                 .build();
-        listener = Listener.start(new InetSocketAddress("127.0.0.1", 0), tls, limits, this, admission, server -> {
-            server.addService(service);
-            server.addService(ProtoReflectionServiceV1.newInstance());
-        });
+        listener = Listener.start(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), tls, limits, this, admission, server -> {
+                    server.addService(service);
+                    server.addService(ProtoReflectionServiceV1.newInstance());
+                });
     }
 
     static Note note(String text) {

@@ -148,8 +148,13 @@ final class JsonApiTest {
     @Test
     void headersBecomeTheOptionsOfABinaryCall() throws Exception {
         Reply reply = client.post(
-                "Content-Type: application/proto\r\nConnect-Protocol-Version: 1\r\nConnect-Timeout-Ms: 600000\r\n"
-                        + "Idempotency-Key: k1\r\n",
+                String.join(
+                        "\r\n",
+                        "Content-Type: application/proto",
+                        "Connect-Protocol-Version: 1",
+                        "Connect-Timeout-Ms: 600000",
+                        "Idempotency-Key: k1",
+                        ""),
                 note("hi").toByteArray());
 
         assertThat(Note.parseFrom(reply.body())).isEqualTo(note("hi"));

@@ -7,7 +7,6 @@ import io.grpc.Status;
 import java.util.Map;
 
 /** An HTTP response as a client saw it, with its trailers among the headers. */
-@SuppressWarnings("ArrayRecordComponent") // never compared
 record Reply(int status, Map<String, String> headers, byte[] body) {
 
     String text() {
