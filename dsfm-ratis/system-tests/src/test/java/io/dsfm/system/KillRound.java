@@ -85,7 +85,7 @@ final class KillRound implements AutoCloseable {
     }
 
     private void start(Callable<Void> task) {
-        var unused = tasks.submit(task); // run() takes it from the queue
+        tasks.submit(task);
         running++;
     }
 

@@ -46,7 +46,7 @@ final class GrpcComparison implements Callable<Integer> {
     @Option(names = "--window", defaultValue = "256", description = "Transfers in flight, for throughput.")
     int window;
 
-    @Option(names = "--warm-up", defaultValue = "60", description = "Seconds of load before the rounds.")
+    @Option(names = "--warm-up", defaultValue = "120", description = "Seconds of load before the rounds.")
     int warmUpSeconds;
 
     @Option(names = "--rounds", defaultValue = "5", description = "Rounds; each measures every route.")
@@ -84,7 +84,7 @@ final class GrpcComparison implements Callable<Integer> {
             }
             NodeProcess leader = group.cluster().awaitLeader(TIMEOUT);
             Map<String, Sender> routes = routes(group, leader);
-            out.printf("warming up for %d s%n", warmUpSeconds);
+            out.printf("warming up for %d s; transfers per second on each route:%n", warmUpSeconds);
             warmUp(routes);
             compareLatency(routes);
             compareThroughput(routes);
@@ -134,7 +134,10 @@ final class GrpcComparison implements Callable<Integer> {
         Duration slice = Duration.ofMillis(500);
         long endNanos = System.nanoTime() + Duration.ofSeconds(warmUpSeconds).toNanos();
         while (System.nanoTime() - endNanos < 0) {
-            measure(routes, 1, generator -> generator.closedLoop(window, slice));
+            measure(routes, 1, generator -> generator.closedLoop(window, slice))
+                    .values()
+                    .forEach(all -> common.out().printf(" %,9.0f", all.get(0).perSecond()));
+            common.out().println();
             measure(routes, 1, generator -> generator.pingPong(slice));
         }
     }
