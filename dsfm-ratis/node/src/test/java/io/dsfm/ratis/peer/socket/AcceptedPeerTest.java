@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 final class AcceptedPeerTest {
 
-    /** Two empty addresses and the claim. */
-    private static final int LATEST_FIELDS_BYTES = 4 + 9;
+    /** Two empty addresses, the claim and the flag for idempotency keys. */
+    private static final int LATEST_FIELDS_BYTES = 4 + 9 + 1;
 
     @Test
     void welcomesANodeWithTheSameMembers() {
@@ -72,6 +72,16 @@ final class AcceptedPeerTest {
 
         assertThat(Hello.decode(declaring.encode())).isEqualTo(declaring);
         assertThat(Hello.decode(cut(plain.encode(), LATEST_FIELDS_BYTES))).isEqualTo(plain);
+    }
+
+    @Test
+    void aHelloThatEndsWithTheClaimIsOneOfANodeWithoutIdempotencyKeys() throws Exception {
+        byte[] today = new Hello(
+                        "g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, true)
+                .encode();
+
+        assertThat(Hello.decode(today).knowsKeys()).isTrue();
+        assertThat(Hello.decode(cut(today, 1)).knowsKeys()).isFalse();
     }
 
     /** Which speaks today's protocol too, and has more to say. */
