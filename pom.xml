@@ -72,6 +72,7 @@
         <agrona.version>2.6.0</agrona.version>
         <asm.version>9.10.1</asm.version>
         <grpc.version>1.86.0</grpc.version>
+        <guava.version>33.7.2-jre</guava.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jackson.version>2.22.3</jackson.version>
         <jgrapht.version>1.5.2</jgrapht.version>
@@ -352,6 +353,12 @@
                 <groupId>com.google.errorprone</groupId>
                 <artifactId>error_prone_annotations</artifactId>
                 <version>2.38.0</version>
+            </dependency>
+            <dependency>
+                <!-- gRPC's modules ask for both the JRE and the Android flavor. -->
+                <groupId>com.google.guava</groupId>
+                <artifactId>guava</artifactId>
+                <version>${guava.version}</version>
             </dependency>
             <dependency>
                 <groupId>info.picocli</groupId>
