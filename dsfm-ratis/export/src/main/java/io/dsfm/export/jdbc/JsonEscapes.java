@@ -22,7 +22,7 @@ final class JsonEscapes {
     }
 
     /**
-     * Returns the JSON or, if it has an escape that {@code jsonb} may reject, an object with its text in the member
+     * Returns the JSON or, if it has an escape that PostgreSQL may reject, an object with its text in the member
      * {@code "@json"}.
      */
     static String forJsonb(String json, boolean isUnicode) {
