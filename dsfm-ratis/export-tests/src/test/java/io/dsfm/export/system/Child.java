@@ -18,7 +18,7 @@ final class Child implements AutoCloseable {
 
     Child(ProcessBuilder builder, Path log) throws IOException {
         this.log = log;
-        if (builder.redirectOutput() == Redirect.PIPE) {
+        if (builder.redirectOutput().equals(Redirect.PIPE)) {
             builder.redirectOutput(Redirect.appendTo(log.toFile()));
         }
         process = SupervisedProcess.startPiped(builder, log);
