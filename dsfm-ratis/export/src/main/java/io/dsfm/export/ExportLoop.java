@@ -103,7 +103,7 @@ final class ExportLoop {
         progress.log();
     }
 
-    /** Gives up the lease, so that a standby takes over at once, and disconnects. */
+    /** Gives up the lease, so that a standby takes over immediately, and disconnects. */
     void stop() {
         try {
             if (role == Role.ACTIVE) {

@@ -91,7 +91,7 @@ final class Progress {
         sinkProblem = "";
     }
 
-    /** Logs the start and the end of an outage at once, and otherwise at most one line per interval. */
+    /** Logs the start and the end of an outage immediately, and otherwise at most one line per interval. */
     void log() {
         ExportStatus status = status();
         long nowMillis = feed.millis();

@@ -35,7 +35,7 @@ interface Destination {
     /** Creates the sink, without connecting. An {@link IllegalArgumentException} is reported as a usage error. */
     Sink sink(Shared shared) throws CommandException;
 
-    /** Says how to go on from the oldest retained result, accepting a gap. */
+    /** Says how to continue from the oldest retained result, accepting a gap. */
     String adviceAfterGap();
 
     /** Says how to export a group with another history. */

@@ -206,7 +206,7 @@ final class ExportCommand extends SubscriberCommand {
                 new CommandException(
                         ExitCode.NOT_RETAINED,
                         message + "\n'dsfm replay --results' can regenerate the missing results from a node's data."
-                                + "\nTo go on without them, " + destination.adviceAfterGap() + "."
+                                + "\nTo continue without them, " + destination.adviceAfterGap() + "."
                                 + "\nTo prevent this, raise stream.disk-results and stream.disk-bytes.");
             case OTHER_HISTORY ->
                 new CommandException(

@@ -150,6 +150,8 @@ final class EventTable implements Contents {
                         + ", but the last exported event has sequence " + lastEvent
                         + "; to export what it lacks, drop the table " + name + JdbcSink.POSITION_SUFFIX
                         + " and start with --from " + (newest + 1)
-                        + (newest < lastEvent ? "; or, to go on without those events, --from " + (lastEvent + 1) : ""));
+                        + (newest < lastEvent
+                                ? "; or, to continue without those events, --from " + (lastEvent + 1)
+                                : ""));
     }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The row that holds an export's checkpoint. Its {@code epoch} is the fence: every transaction starts by updating the row
- * under that epoch, so it either fails or holds the row's lock until it ends. Epochs are random, so that none is used again
+ * under that epoch, so it either fails or holds the row's lock throughout. Epochs are random, so that none is used again
  * after the row is deleted or the database fails over to an older copy.
  */
 final class PositionTable {

@@ -172,7 +172,7 @@ abstract class JdbcSinkContract {
         assertFails(Kind.PERMANENT, "it is empty", () -> write(sink, 4, "4"));
         sink.disconnect();
 
-        assertFails(Kind.PERMANENT, "start with --from 1; or, to go on without those events, --from 3", sink::fence);
+        assertFails(Kind.PERMANENT, "start with --from 1; or, to continue without those events, --from 3", sink::fence);
         sink.disconnect();
         execute("DROP TABLE " + table);
         assertFails(Kind.PERMANENT, "it was dropped", sink::fence);

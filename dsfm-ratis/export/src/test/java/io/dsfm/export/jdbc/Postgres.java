@@ -67,10 +67,10 @@ public final class Postgres implements AutoCloseable {
     private void initialize() throws IOException, InterruptedException {
         Files.writeString(passwordFile(), PASSWORD + "\n");
         if (IS_ROOT) {
-            var nobody =
+            var owner =
                     directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
-            Files.setOwner(directory, nobody);
-            Files.setOwner(passwordFile(), nobody);
+            Files.setOwner(directory, owner);
+            Files.setOwner(passwordFile(), owner);
         }
         Process initdb = run(
                 "initdb",
