@@ -101,7 +101,7 @@ final class ApiPortIT {
             }
             int leader = project.awaitLeader();
             victim = round % 2 == 0 ? leader : leader % LedgerProject.NODES.size() + 1;
-            long first = round * TRANSFERS / ROUNDS + 1;
+            long first = (long) round * TRANSFERS / ROUNDS + 1;
             try (KillRound kill = new KillRound(project, book, victim, first, first + TRANSFERS / ROUNDS - 1)) {
                 kill.run();
             }

@@ -97,9 +97,11 @@ final class LedgerProject implements AutoCloseable {
                 node, workspace.start(ENVIRONMENT, "./dsfm", "node", "--config", "n" + node + ".yaml", "--no-warm-up"));
     }
 
-    /** Sends SIGKILL, and waits for the exit. */
-    void kill(int node) {
-        processes.remove(node).close();
+    /** Sends SIGKILL, waits for the exit, and prints the node's log to the test's output. */
+    void kill(int node) throws IOException {
+        Program process = processes.remove(node);
+        process.close();
+        System.out.println(process.output());
     }
 
     /** Waits until the health service of every running node reports that it is serving. */
@@ -175,12 +177,10 @@ final class LedgerProject implements AutoCloseable {
         }
     }
 
-    /** Kills the nodes, and prints their logs to the test's output. */
     @Override
     public void close() throws IOException {
-        processes.values().forEach(Program::close);
-        for (Program node : processes.values()) {
-            System.out.println(node.output());
+        for (int node : processes.keySet()) {
+            kill(node);
         }
     }
 }
