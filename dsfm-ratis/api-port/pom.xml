@@ -73,6 +73,14 @@
             <plugin>
                 <groupId>io.github.ascopes</groupId>
                 <artifactId>protobuf-maven-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>generate-test-protobuf</id>
+                        <goals>
+                            <goal>generate-test</goal>
+                        </goals>
+                    </execution>
+                </executions>
                 <configuration>
                     <embedSourcesInClassOutputs>true</embedSourcesInClassOutputs>
                 </configuration>
