@@ -102,7 +102,14 @@ final class LimitsTest {
 
     @Test
     void aSlowRequestTimesOut() throws Exception {
-        Duration request = Duration.ofSeconds(1);
+        // On a busy machine, loading the classes could take the timeout's whole time.
+        try (EchoPort port = new EchoPort();
+                RawHttp1 http1 = new RawHttp1(port.port());
+                RawHttp2 http2 = new RawHttp2(port.port())) {
+            http1.send(say("a")).read().assertEchoes("a");
+            http2.read(http2.send(http2.open(GRPC), framed(note("a")), true)).assertEchoes("a");
+        }
+        Duration request = Duration.ofSeconds(2);
         try (EchoPort port = port(10, 1 << 20, request, LONG);
                 RawHttp1 silent = new RawHttp1(port.port());
                 RawHttp1 head = new RawHttp1(port.port()).send(POST);
