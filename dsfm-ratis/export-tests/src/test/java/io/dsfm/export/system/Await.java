@@ -16,7 +16,7 @@ final class Await {
         reaches(what, 1, () -> condition.call() ? 1L : 0L);
     }
 
-    /** Waits until a counter has reached the target. Fails only if the counter stands still for {@link #TIMEOUT}. */
+    /** Waits until a counter has reached the target. Fails only if the counter stalls for {@link #TIMEOUT}. */
     static void reaches(String what, long target, Callable<Long> counter) throws Exception {
         long best = Long.MIN_VALUE;
         long progressNanos = System.nanoTime();

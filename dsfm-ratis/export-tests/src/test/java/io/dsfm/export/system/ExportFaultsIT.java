@@ -99,7 +99,7 @@ final class ExportFaultsIT {
             Thread.sleep(random.nextInt(JITTER_MILLIS));
         }
 
-        /** The exporter must resume by itself after the sink's restart, before it is killed in turn. */
+        /** The exporter must resume automatically after the sink's restart, before it is killed in turn. */
         void killBoth() throws Exception {
             exporter.awaitLog(ACTIVE);
             awaitBusy();

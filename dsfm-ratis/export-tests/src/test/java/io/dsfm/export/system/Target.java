@@ -57,7 +57,7 @@ abstract class Target implements AutoCloseable {
         return exporter;
     }
 
-    /** Waits until the sink has the sequence. Fails at once if the exporter or the group does. */
+    /** Waits until the sink has the sequence. Fails immediately if the exporter or the group does. */
     final void awaitExported(long sequence, Child exporter, Group group) throws Exception {
         Await.reaches("the export to " + this + " in " + directory, sequence, () -> {
             exporter.requireAlive();
