@@ -225,7 +225,7 @@ public final class KafkaSettings {
         all.putIfAbsent("max.block.ms", callTimeout().toMillis());
         all.putIfAbsent("delivery.timeout.ms", requestMillis() + number("linger.ms", 0) + RETRY_MILLIS);
         all.putIfAbsent("max.request.size", Math.max(maxMessageBytes, 1024 * 1024));
-        // The producer splits a rejected batch into parts of this size, so a larger value would never succeed.
+        // The broker would reject a larger batch, and the producer would have to split and resend it.
         all.put("batch.size", Math.min(number("batch.size", BATCH_BYTES), maxMessageBytes));
         all.put("acks", "all");
         all.put("enable.idempotence", true);
