@@ -300,7 +300,7 @@ final class ArchitectureTest {
 
     /** So the libraries work with the shaded client, whose own libraries have other names. */
     @ArchTest
-    static final ArchRule exportLibrariesKnowOnlyTheClientsApi = classes()
+    static final ArchRule exportLibrariesKnowOnlyTheClient = classes()
             .that()
             .resideInAnyPackage(EXPORT, EXPORT + ".jdbc", EXPORT + ".kafka")
             .should()
@@ -313,8 +313,10 @@ final class ArchitectureTest {
                     EXPORT + ".kafka",
                     RATIS + "client",
                     RATIS + "config",
+                    RATIS + "proto",
                     RATIS + "stream",
                     RATIS + "tls",
+                    RATIS + "wire",
                     "org.apache.kafka..",
                     "org.jspecify..",
                     "org.slf4j..");

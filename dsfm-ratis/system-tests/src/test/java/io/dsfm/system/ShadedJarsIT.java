@@ -177,24 +177,32 @@ final class ShadedJarsIT {
     /** Fails if a module gains a library that its shaded jar does not include. */
     @Test
     void lackNothingThatDsfmUses() {
+        assertThat(missing("io\\.dsfm\\.ratis\\..*", node, port, cli)).isEmpty();
+    }
+
+    /** They are compiled against the unshaded client, so they must not use its Netty or Protobuf types. */
+    @Test
+    void theExportLibrariesWorkWithTheShadedClient() throws IOException {
+        List<Path> libraries = Workspace.jars(Workspace.LIB.resolve("export"), "dsfm-export(-kafka)?-[0-9].*");
+
+        assertThat(libraries).hasSize(2);
+        assertThat(missing("io\\.dsfm\\.export\\..*", libraries.toArray(Path[]::new)))
+                .isNotEmpty()
+                .allMatch(line -> line.matches(".*-> org\\.(slf4j|apache\\.kafka)\\..*"));
+    }
+
+    /** Returns what the matching classes of the jars need, and neither they nor the shaded client have. */
+    private List<String> missing(String classes, Path... jars) {
         StringWriter missing = new StringWriter();
         PrintWriter out = new PrintWriter(missing);
-        ToolProvider.findFirst("jdeps")
-                .orElseThrow()
-                .run(
-                        out,
-                        out,
-                        "--missing-deps",
-                        "-include",
-                        "io\\.dsfm\\.ratis\\..*",
-                        "-cp",
-                        path(api, client),
-                        node.toString(),
-                        port.toString(),
-                        cli.toString());
-
-        assertThat(missing.toString().lines().filter(line -> line.startsWith(" ") && !line.contains("org.jspecify")))
-                .isEmpty();
+        List<String> arguments =
+                new ArrayList<>(List.of("--missing-deps", "-include", classes, "-cp", path(api, client)));
+        List.of(jars).forEach(jar -> arguments.add(jar.toString()));
+        ToolProvider.findFirst("jdeps").orElseThrow().run(out, out, arguments.toArray(String[]::new));
+        return missing.toString()
+                .lines()
+                .filter(line -> line.startsWith(" ") && !line.contains("org.jspecify"))
+                .toList();
     }
 
     @Test
