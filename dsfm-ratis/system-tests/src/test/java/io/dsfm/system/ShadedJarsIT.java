@@ -243,7 +243,7 @@ final class ShadedJarsIT {
                 System.getProperty("java.home") + "/bin/java",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                path(older("protobuf-java"), classes) + ":" + dsfm,
+                path(older("protobuf-java"), older("slf4j-api"), older("slf4j-simple"), classes) + ":" + dsfm,
                 "Program",
                 "127.0.0.1:" + freePort(),
                 "127.0.0.1:" + freePort(),

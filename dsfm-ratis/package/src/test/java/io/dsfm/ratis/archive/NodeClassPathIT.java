@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class NodeClassPathIT {
 
     private static final Pattern NODE =
-            Pattern.compile("^(ch/qos|com/codahale|com/fasterxml|com/google/protobuf|io/dsfm"
+            Pattern.compile("^(android|ch/qos|com/codahale|com/fasterxml|com/google/protobuf|io/dsfm"
                     + "|io/netty|io/prometheus|org/HdrHistogram|org/agrona|org/apache/ratis|org/jctools|org/jspecify|org/slf4j"
                     + "|org/snakeyaml|picocli)/");
 
