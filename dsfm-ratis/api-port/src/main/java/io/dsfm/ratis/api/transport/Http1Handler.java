@@ -1,5 +1,7 @@
 package io.dsfm.ratis.api.transport;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.http.Response;
@@ -27,6 +29,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,7 @@ final class Http1Handler extends ChannelDuplexHandler {
     private @Nullable Exchange exchange;
     private long idleNanos = System.nanoTime();
     private boolean isShuttingDown;
+    private boolean isGraceOver;
     private boolean isInputEnded;
 
     Http1Handler(Connection connection, Http1Decoder decoder, JsonApi json, Caller caller) {
@@ -88,12 +92,21 @@ final class Http1Handler extends ChannelDuplexHandler {
         }
     }
 
-    /** The server's graceful shutdown: the current exchange is the last. */
+    /**
+     * The server's graceful shutdown: the next response is the last, and says so. HTTP/1.1 has no GOAWAY, so a
+     * connection between two calls stays open briefly. A request that crossed the close would have an unknown outcome.
+     */
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         isShuttingDown = true;
         context.channel().closeFuture().addListener(closed -> promise.trySuccess());
-        closeIfFinished(context);
+        Runnable endGrace = () -> {
+            isGraceOver = true;
+            closeIfFinished(context);
+        };
+        Future<?> grace = context.executor()
+                .schedule(endGrace, connection.limits().shutdownGrace().toNanos(), NANOSECONDS);
+        context.channel().closeFuture().addListener(closed -> grace.cancel(false));
     }
 
     /** The only message that grpc-java writes to a connection without streams is its command to close by force. */
@@ -132,7 +145,7 @@ final class Http1Handler extends ChannelDuplexHandler {
 
     private void closeIfFinished(ChannelHandlerContext context) {
         if (exchange == null) {
-            if (isInputEnded || (isShuttingDown && !decoder.hasStarted())) {
+            if (isInputEnded || (isGraceOver && !decoder.hasStarted())) {
                 context.close();
             }
         } else if (isInputEnded && !exchange.isRead) {
@@ -142,10 +155,6 @@ final class Http1Handler extends ChannelDuplexHandler {
 
     private void next(ChannelHandlerContext context) {
         exchange = null;
-        if (isShuttingDown) {
-            context.close();
-            return;
-        }
         try {
             decoder.resume(context.pipeline().context(decoder));
         } catch (Exception e) {

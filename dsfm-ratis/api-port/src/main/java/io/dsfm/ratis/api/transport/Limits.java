@@ -36,6 +36,7 @@ record Limits(
     private static final long UNSENT_BYTES_MIN = 64 << 20;
     private static final long UNSENT_OUTPUTS = 4;
     private static final Duration REQUEST = Duration.ofSeconds(20);
+    private static final int GRACES_PER_REQUEST = 80;
 
     /** Longer than most load balancers keep an idle connection, so that they close it first. */
     private static final Duration IDLE = Duration.ofMinutes(5);
@@ -50,5 +51,10 @@ record Limits(
                 Math.max(UNSENT_BYTES_MIN, UNSENT_OUTPUTS * node.outputBytes()),
                 REQUEST,
                 IDLE);
+    }
+
+    /** Returns how long a stopping port waits for the next request on an HTTP/1.1 connection: 250 ms by default. */
+    Duration shutdownGrace() {
+        return request.dividedBy(GRACES_PER_REQUEST);
     }
 }

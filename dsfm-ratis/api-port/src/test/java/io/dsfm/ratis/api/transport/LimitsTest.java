@@ -35,6 +35,25 @@ final class LimitsTest {
     }
 
     @Test
+    void aBusyConnectionIsToldOfAShutdownBeforeItIsClosed() throws Exception {
+        try (EchoPort port = port(10, 1 << 20, LONG, LONG);
+                RawHttp1 silent = new RawHttp1(port.port());
+                RawHttp1 client = new RawHttp1(port.port())) {
+            client.send(RawHttp1.say("before")).read().assertEchoes("before");
+
+            port.listener.shutdown();
+            assertThat(silent.isEnded()).isTrue(); // the shutdown has reached the connections
+
+            Reply reply;
+            do {
+                reply = client.send(RawHttp1.say("during")).read();
+                reply.assertEchoes("during");
+            } while (!"close".equals(reply.headers().get("connection")));
+            assertThat(client.isEnded()).isTrue();
+        }
+    }
+
+    @Test
     void callsBeyondTheLimitAreRefusedRatherThanQueued() throws Exception {
         try (EchoPort port = port(10, 1 << 20, LONG, LONG);
                 RawHttp2 client = new RawHttp2(port.port());
