@@ -4,6 +4,7 @@ import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.SessionLostException;
 import io.grpc.Status.Code;
+import java.util.regex.Pattern;
 
 /**
  * Maps the group client's failures to answers.
@@ -12,6 +13,9 @@ import io.grpc.Status.Code;
  * code UNAVAILABLE or RESOURCE_EXHAUSTED, which proxies and retry policies commonly retry.
  */
 final class Failures {
+
+    /** The request number belongs to the port's session, and the caller gets the outcome in a header. */
+    private static final Pattern SESSION_FIELDS = Pattern.compile("[:,] (requestNumber=\\w+, )?executed=\\w+$");
 
     private Failures() {}
 
@@ -46,8 +50,11 @@ final class Failures {
         };
     }
 
-    private static String message(Throwable failure) {
+    /** Returns the message of a failure, without the fields that mean nothing to a caller of the port. */
+    static String message(Throwable failure) {
         String message = failure.getMessage();
-        return message == null ? failure.toString() : message;
+        return message == null
+                ? failure.toString()
+                : SESSION_FIELDS.matcher(message).replaceFirst("");
     }
 }

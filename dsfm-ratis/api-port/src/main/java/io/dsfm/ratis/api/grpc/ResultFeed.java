@@ -139,7 +139,7 @@ final class ResultFeed implements OpenStreams.Stream {
             case TOO_OLD ->
                 Replies.status(
                         Code.OUT_OF_RANGE,
-                        "the results are no longer retained, start at oldestSequence or regenerate them with 'dsfm replay': "
+                        "the results are no longer retained, set from_oldest or regenerate them with 'dsfm replay': "
                                 + why);
             case TOO_SLOW ->
                 Replies.status(
