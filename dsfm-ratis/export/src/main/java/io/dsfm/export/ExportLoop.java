@@ -140,7 +140,7 @@ final class ExportLoop {
         if (own.hasLeader()) {
             contactMillis = feed.millis();
         }
-        progress.onGroup(own);
+        progress.onGroup(own, history.unconfirmed());
         return own;
     }
 

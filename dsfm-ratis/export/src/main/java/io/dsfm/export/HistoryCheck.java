@@ -16,6 +16,7 @@ final class HistoryCheck {
     static final long CONFIRM_MILLIS = GroupView.FRESH_MILLIS + 500;
 
     private @Nullable Suspicion suspicion;
+    private String unconfirmed = "";
 
     /** The start of a suspicion, with the position and the leader's commit index at that time. */
     private record Suspicion(long sinceMillis, long sequence, long commitIndex) {}
@@ -29,6 +30,7 @@ final class HistoryCheck {
     String difference(GroupView all, String group, String groupId, long sequence, long nowMillis) {
         NodeView leader = all.confirmedLeader();
         String difference = leader == null ? null : suspect(all, leader, group, groupId, sequence);
+        unconfirmed = "";
         if (leader == null || difference == null) {
             suspicion = null;
             return null;
@@ -36,10 +38,22 @@ final class HistoryCheck {
         if (suspicion == null || suspicion.sequence() != sequence) {
             suspicion = new Suspicion(nowMillis, sequence, leader.commitIndex());
         }
-        // A follower may have streamed results that a slow leader has committed but not executed.
-        boolean isCertain = nowMillis - suspicion.sinceMillis() >= CONFIRM_MILLIS
-                && leader.appliedIndex() >= suspicion.commitIndex();
-        return isCertain ? difference : null;
+        if (nowMillis - suspicion.sinceMillis() < CONFIRM_MILLIS) {
+            return null;
+        }
+        // A follower may have streamed results that a slow leader has committed but not executed. The applied index
+        // alone is not enough: in an idle group, it stays before the first entry of the leader's term.
+        boolean isOtherGroup = !all.of(group, groupId).nodes().contains(leader);
+        if (isOtherGroup || leader.hasExecutedAll() || leader.appliedIndex() >= suspicion.commitIndex()) {
+            return difference;
+        }
+        unconfirmed = "waiting for the leader to execute its log, because " + difference;
+        return null;
+    }
+
+    /** Describes a suspicion that has lasted but is not certain; empty for none. */
+    String unconfirmed() {
+        return unconfirmed;
     }
 
     boolean isSuspicious() {

@@ -12,6 +12,7 @@ import java.util.List;
  * @param leader the leader that the node knows; empty for none
  * @param leads whether the node is the leader and has executed all entries from earlier terms
  * @param sequence the last executed input
+ * @param hasExecutedAll whether its log has no further input; false if the node is too old to state it
  */
 record NodeView(
         String node,
@@ -25,6 +26,7 @@ record NodeView(
         long sequence,
         long commitIndex,
         long appliedIndex,
+        boolean hasExecutedAll,
         List<String> members,
         List<String> voters) {
 
@@ -45,6 +47,7 @@ record NodeView(
                         .orElse(0),
                 status.getCommitIndex(),
                 status.getAppliedIndex(),
+                status.getExecutedAll(),
                 status.getMembersList().stream().map(MemberStatus::getNode).toList(),
                 status.getMembersList().stream()
                         .filter(MemberStatus::getVotes)

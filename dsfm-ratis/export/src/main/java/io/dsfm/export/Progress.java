@@ -51,9 +51,12 @@ final class Progress {
         role = next;
     }
 
-    synchronized void onGroup(GroupView group) {
+    /** Takes the nodes' answers, and the reason to doubt that they have the exported history, if there is one. */
+    synchronized void onGroup(GroupView group, String doubt) {
         NodeView newest = group.mostAdvanced();
-        if (newest != null && group.hasLeader()) {
+        if (!doubt.isEmpty()) {
+            groupProblem = doubt;
+        } else if (newest != null && group.hasLeader()) {
             leaderMillis = feed.millis();
             groupProblem = "";
             lag.onHead(newest.sequence(), leaderMillis);

@@ -215,11 +215,45 @@ final class ExportLoopTest {
         assertThat(store.epoch).isEqualTo(1);
     }
 
+    /** Returns a leader whose commit index is ahead of its applied index, as after an election in an idle group. */
+    private static NodeView leaderAtThree(String groupId, boolean hasExecutedAll) {
+        List<String> only = List.of("n1");
+        return new NodeView("n1", "g", groupId, "app", 1, "n1", true, false, 3, 5, 3, hasExecutedAll, only, only);
+    }
+
+    @Test
+    void stopsAtFewerResultsAlthoughTheLogEndsWithoutInputs() throws Exception {
+        Instance only = exporting(5);
+        group.staleView = new GroupView(List.of(leaderAtThree(FakeGroup.ID, true)));
+
+        assertStops(only, 5_000, Reason.OTHER_HISTORY, "newest=3");
+    }
+
+    @Test
+    void stopsAtAnotherGroupWhateverItHasExecuted() throws Exception {
+        Instance only = exporting(5);
+        group.staleView = new GroupView(List.of(leaderAtThree("00000000000000bb", false)));
+
+        assertStops(only, 5_000, Reason.OTHER_HISTORY, "groupId=00000000000000bb");
+    }
+
+    @Test
+    void reportsALeaderThatStaysBehindThePosition() throws Exception {
+        Instance only = exporting(5);
+        group.staleView = new GroupView(List.of(leaderAtThree(FakeGroup.ID, false)));
+        run(30_000, only);
+        assertThat(only.loop.status().problem()).contains("newest=3");
+        assertThat(only.loop.status().lag()).isGreaterThan(Duration.ofSeconds(20));
+
+        group.staleView = null;
+        run(2_000, only);
+        assertThat(only.loop.status().problem()).isEmpty();
+    }
+
     @Test
     void laggingNodesAndOutagesAreNoOtherHistory() throws Exception {
         Instance only = exporting(5);
-        NodeView slowLeader = new NodeView(
-                "n1", "g", FakeGroup.ID, "app", 1, "n1", true, false, 3, 5, 3, FakeGroup.MEMBERS, FakeGroup.MEMBERS);
+        NodeView slowLeader = leaderAtThree(FakeGroup.ID, false);
         List<List<NodeView>> views = List.of(
                 List.of(),
                 List.of(group.node("n2", 3), group.node("n3", 3)),

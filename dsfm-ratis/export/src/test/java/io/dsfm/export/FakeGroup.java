@@ -44,6 +44,7 @@ final class FakeGroup {
                 sequence,
                 sequence,
                 sequence,
+                true,
                 MEMBERS,
                 MEMBERS);
     }

@@ -132,6 +132,7 @@ final class StatusReader {
                 .setLastLogIndex(log.division().getRaftLog().getNextIndex() - 1)
                 .setCommitIndex(Math.max(0, log.division().getRaftLog().getLastCommittedIndex()))
                 .setAppliedIndex(reached.index())
+                .setExecutedAll(execution.executedAll() != null)
                 .setReleasedIndex(released.index())
                 .setReleasedSequence(released.sequence())
                 .setSnapshotIndex(snapshot == null ? -1 : snapshot.getIndex())
