@@ -2,6 +2,7 @@ package com.example.counter;
 
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
+import java.util.Map;
 
 /** The counter's text format for the command line. */
 final class CounterText implements TextFormat {
@@ -54,6 +55,14 @@ final class CounterText implements TextFormat {
         return type == CounterBytes.CHANGED && event.remaining() == 8
                 ? "changed to " + event.duplicate().getLong()
                 : TextFormat.super.formatEvent(type, event);
+    }
+
+    /** The event's JSON in {@code dsfm export}. */
+    @Override
+    public Map<String, Object> eventFields(int type, ByteBuffer event) {
+        return type == CounterBytes.CHANGED && event.remaining() == 8
+                ? Map.of("value", event.duplicate().getLong())
+                : Map.of();
     }
 
     @Override

@@ -3,6 +3,7 @@ package com.example.keyvalue;
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /**
  * The store's text format for the command line. Keys and values are Unicode text, which the store keeps as UTF-8 bytes.
@@ -80,6 +81,15 @@ final class StoreText implements TextFormat {
         return type == Reply.EXPIRED
                 ? "expired: " + text(event)
                 : TextFormat.super.formatEvent(type, event);
+    }
+
+    /** The event's JSON in {@code dsfm export}. A key that is not UTF-8 has no fields, so its bytes are exported. */
+    @Override
+    public Map<String, Object> eventFields(int type, ByteBuffer event) {
+        String key = text(event);
+        return type == Reply.EXPIRED && StandardCharsets.UTF_8.encode(key).equals(event)
+                ? Map.of("key", key)
+                : Map.of();
     }
 
     @Override
