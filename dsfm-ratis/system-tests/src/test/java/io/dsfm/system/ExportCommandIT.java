@@ -100,7 +100,9 @@ final class ExportCommandIT {
         assertThat(failure(first, 8)).contains("position=4", "drop the table dsfm_events_position");
 
         execute("DELETE FROM dsfm_events WHERE sequence > 3; DROP TABLE dsfm_events_position");
-        assertThat(failure(export(""), 7)).contains("sequence=1, oldestSequence=4", "--from first");
+        assertThat(failure(export(""), 7))
+                .contains("sequence=1, oldestSequence=4", "--from first")
+                .doesNotContain("drop the table");
         Program third = export("--from 4");
         submit(TRANSFER.formatted(7));
         awaitRows(ROWS, TRANSFERRED.formatted(3, 5), TRANSFERRED.formatted(4, 7));

@@ -122,7 +122,7 @@ final class ExportCommand extends SubscriberCommand {
             stopUnlessStarted(exporter);
             exporter.run();
         } catch (ExportException e) {
-            throw failure(e, destination);
+            throw failure(e, destination, exporter.status().sequence() > 0);
         }
         if (timeout != null) {
             throw new CommandException(ExitCode.UNREACHABLE, timeout);
@@ -199,14 +199,16 @@ final class ExportCommand extends SubscriberCommand {
         }
     }
 
-    private static CommandException failure(ExportException failure, Destination destination) {
+    private static CommandException failure(ExportException failure, Destination destination, boolean hasPosition) {
         String message = String.valueOf(failure.getMessage());
         return switch (failure.reason()) {
             case NOT_RETAINED ->
                 new CommandException(
                         ExitCode.NOT_RETAINED,
-                        message + "\n'dsfm replay --results' can regenerate the missing results from a node's data."
-                                + "\nTo continue without them, " + destination.adviceAfterGap() + "."
+                        message
+                                + "\n'dsfm replay --results' can write the missing results to a file, which you must load yourself."
+                                + "\nTo continue without them, "
+                                + (hasPosition ? destination.adviceAfterGap() : "start with --from first") + "."
                                 + "\nTo prevent this, raise stream.disk-results and stream.disk-bytes.");
             case OTHER_HISTORY ->
                 new CommandException(
