@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +55,12 @@ final class GrpcComparison implements Callable<Integer> {
 
     @Option(names = "--seconds", defaultValue = "2", description = "Seconds per route and round.")
     int seconds;
+
+    @Option(
+            names = "--routes",
+            defaultValue = ".*",
+            description = "A regular expression for the gRPC routes to measure.")
+    Pattern selected;
 
     private final SplittableRandom random = new SplittableRandom(1);
     private final Map<NodeProcess, GrpcSender> senders = new LinkedHashMap<>();
@@ -121,6 +128,9 @@ final class GrpcComparison implements Callable<Integer> {
         routes.put("gRPC, follower", through(all.subList(1, 2), false));
         routes.put("gRPC, follower, keys", through(all.subList(1, 2), true));
         routes.put("gRPC, round robin", through(all, false));
+        routes.keySet()
+                .removeIf(route ->
+                        !route.equals(NATIVE) && !selected.matcher(route).find());
         return routes;
     }
 
