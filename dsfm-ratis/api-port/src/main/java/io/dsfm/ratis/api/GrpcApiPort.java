@@ -4,6 +4,7 @@ import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.api.grpc.GrpcServices;
 import io.dsfm.ratis.api.method.MethodTable;
+import io.dsfm.ratis.api.method.Preload;
 import io.dsfm.ratis.api.transport.Listener;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.Api;
@@ -51,6 +52,7 @@ final class GrpcApiPort implements ApiPort {
                         host.clientOptions().window(api.maxCalls()).build(), transport()),
                 task -> loop.join().execute(task));
         methods = new MethodTable(host, forwarder, metrics::onAnswered);
+        Preload.run(methods);
         services = new GrpcServices(host, methods, admission, this::transport);
         metrics.gauge(NodeMetric.API_IN_FLIGHT, admission::calls);
         metrics.gauge(NodeMetric.API_SUBSCRIBERS, services::subscribers);
