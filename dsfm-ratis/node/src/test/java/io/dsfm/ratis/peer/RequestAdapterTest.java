@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -222,8 +223,12 @@ final class RequestAdapterTest {
     @Test
     void theNetworkDoesNotWaitUntilASnapshotIsLoaded() throws Exception {
         role = RaftPeerRole.FOLLOWER;
+        InstallSnapshotRequestProto chunk = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder().setRaftGroupId(GROUP))
+                .build();
         CompletableFuture<byte[]> installed =
-                adapter.onAsk("leader", PeerMessage.INSTALL_SNAPSHOT, new byte[0]); // waits as an election does
+                adapter.onAsk("leader", PeerMessage.INSTALL_SNAPSHOT, chunk.toByteArray()); // waits as an election does
+        assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(append(1)).isNotDone();
 
         electionEnded.countDown();
@@ -314,6 +319,7 @@ final class RequestAdapterTest {
                                 },
                         "installSnapshot",
                                 args -> {
+                                    begun.countDown();
                                     electionEnded.await();
                                     return InstallSnapshotReplyProto.getDefaultInstance();
                                 },
