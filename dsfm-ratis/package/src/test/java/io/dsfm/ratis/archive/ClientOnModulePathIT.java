@@ -36,10 +36,11 @@ final class ClientOnModulePathIT {
                     ClientOptions options =
                             ClientOptions.builder("127.0.0.1:1").deadline(Duration.ofMillis(300)).build();
                     try (GroupClient client = GroupClient.connect(options)) {
-                        client.submit(new byte[1]).handle((result, failure) -> {
-                            System.out.println(failure);
-                            return null;
-                        }).get();
+                        String failure;
+                        do { // a cold JVM may not have tried to connect yet
+                            failure = client.submit(new byte[1]).handle((result, thrown) -> "" + thrown).get();
+                        } while (failure.contains("lastFailure=none"));
+                        System.out.println(failure);
                     }
                 }
             }

@@ -132,12 +132,13 @@ final class PodsIT {
         }
     }
 
+    /** Asks until a node names the leader, since one connection attempt may time out on a busy machine. */
     private int leader() throws Exception {
-        String status = pods[0].host()
-                .run("dsfm", "status", "--json", "--config", "/etc/dsfm/node.yaml")
-                .output();
-        Matcher leader = Pattern.compile("\"leader\" *: *\"dsfm-(\\d)\"").matcher(status);
-        assertThat(leader.find()).as(status).isTrue();
+        Matcher leader = Pattern.compile("\"leader\" *: *\"dsfm-(\\d)\"").matcher("");
+        Network.await("a node names the leader", () -> {
+            Run status = pods[0].host().run("dsfm", "status", "--json", "--config", "/etc/dsfm/node.yaml");
+            return leader.reset(status.output()).find();
+        });
         return Integer.parseInt(leader.group(1));
     }
 }
