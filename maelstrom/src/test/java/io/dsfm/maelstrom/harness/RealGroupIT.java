@@ -51,23 +51,28 @@ final class RealGroupIT {
     /** How soon groups serve again is for campaigns on machines that do nothing else. */
     @Test
     void nothingCommittedIsLostThroughEachKindOfFault() throws Exception {
-        // One test about each group of faults.
-        Campaign.Settings settings = new Campaign.Settings(
-                new CampaignGoal(1, 1, 1, 1),
-                LANES,
-                Duration.ofSeconds(15),
-                RATE,
-                Duration.ofMillis(700),
-                SEED,
-                NODE,
-                STORE);
-        List<RunResult> failures = new Campaign(settings, Checker::forWorkload, System.out)
-                .run().stream().filter(run -> !run.isExpected()).toList();
+        List<RunResult> first = campaign(SEED, Duration.ofSeconds(15), Duration.ofMillis(700));
+        List<RunResult> failures = !first.isEmpty() && first.stream().allMatch(RealGroupIT::isVacuous)
+                ? campaign(SEED + 1, Duration.ofSeconds(30), FAULT_INTERVAL)
+                : first;
         assertThat(failures)
                 .as(() -> failures.stream()
                         .map(run -> run.verdict() + ": " + run.explanation() + ", folder=" + run.directory())
                         .collect(Collectors.joining("; ")))
                 .isEmpty();
+    }
+
+    /** Runs one test for each group of faults, and returns the failures. */
+    private static List<RunResult> campaign(long seed, Duration timeLimit, Duration faultInterval) throws Exception {
+        Campaign.Settings settings = new Campaign.Settings(
+                new CampaignGoal(1, 1, 1, 1), LANES, timeLimit, RATE, faultInterval, seed, NODE, STORE);
+        return new Campaign(settings, Checker::forWorkload, System.out)
+                .run().stream().filter(run -> !run.isExpected()).toList();
+    }
+
+    /** On a slow machine, restarts can take up a whole short run. Its history is valid but proves nothing, so it is repeated once. */
+    private static boolean isVacuous(RunResult run) {
+        return run.outcome() == RunResult.Outcome.VACUOUS;
     }
 
     @Test
@@ -101,17 +106,22 @@ final class RealGroupIT {
     }
 
     private static RunResult run(Case run) throws Exception {
+        RunResult first = run(run, run.seconds(), run.seed());
+        return isVacuous(first) ? run(run, 3 * run.seconds(), run.seed() + 100) : first;
+    }
+
+    private static RunResult run(Case run, int seconds, long seed) throws Exception {
         RunOptions options = new RunOptions(
                 run.workload(),
                 run.nodes(),
                 2 * run.nodes(),
                 RATE,
-                Duration.ofSeconds(run.seconds()),
+                Duration.ofSeconds(seconds),
                 new NetworkOptions(run.latency(), 0, 0, 0),
                 FaultKind.parseAll(run.faults()),
                 FAULT_INTERVAL,
                 run.release(),
-                run.seed(),
+                seed,
                 RunOptions.DEFAULT_MINIMUM_OK,
                 NODE,
                 STORE);

@@ -40,6 +40,7 @@ class DsfmNodeIT {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final List<String> ALL = List.of("n1", "n2", "n3");
     private static final long PATIENCE_SECONDS = 60;
+    private static final long ATTEMPT_SECONDS = 10;
 
     @TempDir
     private Path directory;
@@ -132,16 +133,26 @@ class DsfmNodeIT {
     }
 
     private JsonNode ask(String node, String json) throws Exception {
-        ObjectNode body = (ObjectNode) MAPPER.readTree(json.replace('\'', '"'));
-        return begin(node, body).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return begin(node, body(json)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private static ObjectNode body(String json) throws IOException {
+        return (ObjectNode) MAPPER.readTree(json.replace('\'', '"'));
+    }
+
+    /** A node drops a reply that is too late for Maelstrom, as it may be in a cold JVM. The result is then empty. */
+    private JsonNode attempt(String node, String json) throws Exception {
+        return begin(node, body(json))
+                .completeOnTimeout(MAPPER.createObjectNode(), ATTEMPT_SECONDS, TimeUnit.SECONDS)
+                .get();
     }
 
     /** Until it is definitely done; for what may be done more than once. */
     private JsonNode insist(String node, String json, String type) throws Exception {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        JsonNode reply = ask(node, json);
+        JsonNode reply = attempt(node, json);
         while (!reply.path("type").asText().equals(type) && System.nanoTime() < deadlineNanos) {
-            reply = ask(node, json);
+            reply = attempt(node, json);
         }
         assertThat(reply.path("type").asText()).as("%s", reply).isEqualTo(type);
         return reply;
