@@ -17,6 +17,7 @@ import picocli.CommandLine;
 /** The demonstrations that the demo gives in place of the kill, with real processes. */
 @Timeout(300)
 @ExtendWith(ColdNodes.class)
+@Tag("extended")
 final class DrillsIT {
 
     @TempDir
@@ -24,19 +25,13 @@ final class DrillsIT {
 
     /** What differs in earnest: see docs/concepts/variants.md. */
     @ParameterizedTest
-    @CsvSource({"--poison, 3000, crashed the state machines of", "--diverge, 1500, detected a divergence at order 750"})
+    @CsvSource({
+        "--poison, 3000, crashed the state machines of",
+        "--diverge, 1500, detected a divergence at order 750",
+        "--stall, 7000, with one instance per node",
+        "--upgrade, 2000, the group runs version 3 instead of 2"
+    })
     void demonstratesWhatIdenticalReplicasCannotDo(String demonstration, int orders, String said) throws IOException {
-        assertReports(demonstration, orders, said);
-    }
-
-    @ParameterizedTest
-    @Tag("extended")
-    @CsvSource({"--stall, 7000, with one instance per node", "--upgrade, 2000, the group runs version 3 instead of 2"})
-    void demonstratesAStallAndAnUpgrade(String demonstration, int orders, String said) throws IOException {
-        assertReports(demonstration, orders, said);
-    }
-
-    private void assertReports(String demonstration, int orders, String said) throws IOException {
         Path html = directory.resolve("report.html");
 
         int exitCode = new CommandLine(new DemoCommand())
@@ -47,7 +42,6 @@ final class DrillsIT {
     }
 
     @Test
-    @Tag("extended")
     void membersComeAndGoUnderTheOrders() throws IOException {
         Path html = directory.resolve("report.html");
 
