@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves the cost of deleting large files to a background thread. The files are held open while the caller deletes them,
  * so deletion only unlinks them. The slow part, freeing blocks and cached pages, happens when the background thread
- * closes them, with pauses that leave the disk to the Raft log.
+ * closes them, with pauses so that the Raft log can use the disk.
  *
  * <p>Threading: any thread, one at a time.
  *
