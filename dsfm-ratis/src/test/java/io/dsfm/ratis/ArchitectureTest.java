@@ -19,8 +19,8 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.dsfm.ratis.core.ImpureFixture;
-import io.dsfm.ratis.entry.RatisFixture;
 import io.dsfm.ratis.replay.stored.WritingFixture;
+import io.dsfm.ratis.wire.RatisFixture;
 import io.netty.bootstrap.Bootstrap;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -100,14 +100,6 @@ final class ArchitectureTest {
             .orShould()
             .callMethod(Math.class, "random");
 
-    @ArchTest
-    static final ArchRule entryKnowsCoreOnly = classes()
-            .that()
-            .resideInAPackage(RATIS + "entry")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", RATIS + "entry", RATIS + "core", "org.agrona..", "org.jspecify..");
-
     /** Its program runs beside the application's, so it brings little with it. */
     @ArchTest
     static final ArchRule hostKnowsTheCoreOnly = classes()
@@ -176,11 +168,11 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule clientKnowsNoServer =
-            knowsNothingOf("client", "gateway..", "node..", "core..", "entry..", "cli..", "bench..", "cluster..");
+            knowsNothingOf("client", "gateway..", "node..", "core..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule gatewayKnowsOnlyTheProtocolAndTheConfiguration =
-            knowsNothingOf("gateway", "client..", "node..", "core..", "entry..", "cli..", "bench..", "cluster..");
+            knowsNothingOf("gateway", "client..", "node..", "core..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule httpKnowsNothingOfNodes = classes()
@@ -209,34 +201,15 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule wireKnowsOnlyTheProtocol = knowsNothingOf(
-            "wire",
-            "client..",
-            "gateway..",
-            "node..",
-            "core..",
-            "entry..",
-            "config..",
-            "cli..",
-            "bench..",
-            "cluster..");
+            "wire", "client..", "gateway..", "node..", "core..", "config..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule configKnowsNobody = knowsNothingOf(
-            "config", "client..", "gateway..", "node..", "core..", "entry..", "wire..", "proto..", "cli..", "bench..");
+            "config", "client..", "gateway..", "node..", "core..", "wire..", "proto..", "cli..", "bench..");
 
     @ArchTest
     static final ArchRule tlsKnowsFilesAndHandlersOnly = knowsNothingOf(
-            "tls",
-            "client..",
-            "gateway..",
-            "node..",
-            "core..",
-            "entry..",
-            "proto..",
-            "cli..",
-            "bench..",
-            "cluster..",
-            "peer..");
+            "tls", "client..", "gateway..", "node..", "core..", "proto..", "cli..", "bench..", "cluster..", "peer..");
 
     @ArchTest
     static final ArchRule reportsKnowNothingOfTheProduct = classes()
@@ -248,16 +221,7 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule peerKnowsOnlyRaftAndTheNetwork = knowsNothingOf(
-            "peer",
-            "client..",
-            "gateway..",
-            "node..",
-            "core..",
-            "entry..",
-            "config..",
-            "cli..",
-            "bench..",
-            "cluster..");
+            "peer", "client..", "gateway..", "node..", "core..", "config..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule nodeKnowsNoCommand = knowsNothingOf("node", "cli..", "bench..", "cluster..", "replay");
@@ -456,7 +420,6 @@ final class ArchitectureTest {
         assertBroken(coreDependsOnLittle, ImpureFixture.class);
         assertBroken(coreIsPure, ImpureFixture.class);
         assertBroken(coreReadsNoClockAndNoDice, ImpureFixture.class);
-        assertBroken(entryKnowsCoreOnly, RatisFixture.class);
         assertBroken(onlyTheNodeKnowsApacheRatis, RatisFixture.class);
         assertBroken(storedDataIsOnlyRead, WritingFixture.Deletes.class);
         assertBroken(storedDataIsOnlyRead, WritingFixture.Truncates.class);

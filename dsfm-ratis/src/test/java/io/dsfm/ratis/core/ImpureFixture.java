@@ -1,6 +1,6 @@
 package io.dsfm.ratis.core;
 
-import io.dsfm.ratis.entry.RatisFixture;
+import io.dsfm.ratis.wire.RatisFixture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** What the core must not do, for the architecture test to find. */

@@ -111,7 +111,7 @@ final class ProcessProtocolPageTest {
         while (bytes.hasRemaining()) {
             bytes.putLong(random.nextLong() >> random.nextInt(64));
         }
-        return new InputBatch(1, index, index, inputs, bytes.array());
+        return InputBatch.of(1, index, index, inputs, bytes.array());
     }
 
     private static List<Long> outputs(Replica replica, InputBatch batch) {

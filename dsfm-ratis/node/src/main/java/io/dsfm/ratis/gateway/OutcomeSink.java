@@ -27,6 +27,41 @@ public interface OutcomeSink {
     /** Accepts a released result, which may be buffered until {@link #flush}. */
     void onOutcome(Outcome outcome);
 
+    /**
+     * Accepts the released result of an executed request, like {@link #onOutcome} but without objects. The sink must not
+     * modify {@code output}.
+     *
+     * @param output holds the reply and events from {@code offset} on, as encoded by {@code core.Output}
+     */
+    default void onResult(
+            long clientId,
+            long sessionId,
+            long requestNumber,
+            long index,
+            long sequence,
+            long timestampNanos,
+            boolean isProvisional,
+            byte[] output,
+            int offset) {
+        java.nio.ByteBuffer in = java.nio.ByteBuffer.wrap(output).position(offset);
+        Outcome.Builder outcome = Outcome.newBuilder()
+                .setClientId(clientId)
+                .setSessionId(sessionId)
+                .setRequestNumber(requestNumber)
+                .setKind(io.dsfm.ratis.proto.OutcomeKind.EXECUTED)
+                .setIndex(index)
+                .setSequence(sequence)
+                .setTimestampNanos(timestampNanos)
+                .setProvisional(isProvisional)
+                .setReply(com.google.protobuf.ByteString.copyFrom(in, in.getInt()));
+        for (int left = in.getInt(); left > 0; left--) {
+            outcome.addEventsBuilder()
+                    .setType(in.getInt())
+                    .setPayload(com.google.protobuf.ByteString.copyFrom(in, in.getInt()));
+        }
+        onOutcome(outcome.build());
+    }
+
     /** Reports that a session requested on this connection is open. */
     void onSessionOpened(SessionOpened opened);
 

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.UncommittedTail;
-import io.dsfm.ratis.entry.InputBatchCodec;
 import io.dsfm.ratis.node.log.LogWorkerThread;
 import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.node.membership.Members;

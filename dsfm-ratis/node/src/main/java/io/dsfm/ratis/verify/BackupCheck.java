@@ -1,7 +1,7 @@
 package io.dsfm.ratis.verify;
 
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.SnapshotHeader;
-import io.dsfm.ratis.entry.InputBatchCodec;
 import io.dsfm.ratis.node.backup.format.BackupEntry;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupReader;

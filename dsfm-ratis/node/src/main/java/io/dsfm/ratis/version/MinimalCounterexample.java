@@ -146,7 +146,7 @@ public final class MinimalCounterexample {
         }
 
         private InputBatch batch(Input input, byte[] bytes) {
-            return new InputBatch(1, ++index, nanos, List.of(input), bytes);
+            return InputBatch.of(1, ++index, nanos, List.of(input), bytes);
         }
     }
 }

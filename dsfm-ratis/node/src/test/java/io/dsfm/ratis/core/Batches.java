@@ -12,7 +12,7 @@ final class Batches {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
     static InputBatch of(long index, long timestampNanos, Input... inputs) {
-        return new InputBatch(1, index, timestampNanos, List.of(inputs), new byte[0]);
+        return InputBatch.of(1, index, timestampNanos, List.of(inputs), new byte[0]);
     }
 
     Batches submit(long clientId, long sessionId, long number, long acknowledgedThrough, byte[] input) {
@@ -64,6 +64,6 @@ final class Batches {
     }
 
     InputBatch build(long term, long index, long timestampNanos) {
-        return new InputBatch(term, index, timestampNanos, List.copyOf(inputs), bytes.toByteArray());
+        return InputBatch.of(term, index, timestampNanos, List.copyOf(inputs), bytes.toByteArray());
     }
 }

@@ -158,7 +158,7 @@ final class ReleaseSimulationTest {
             if (log.isEmpty()) {
                 inputs.add(0, new Input.ChangeSettings(settings.apply(Settings.INITIAL)));
             }
-            return new InputBatch(batch.term(), batch.index(), batch.timestampNanos(), inputs, batch.bytes());
+            return InputBatch.of(batch.term(), batch.index(), batch.timestampNanos(), inputs, batch.bytes());
         }
 
         /** Does one thing that can happen next; gives whether anything is left to do. */

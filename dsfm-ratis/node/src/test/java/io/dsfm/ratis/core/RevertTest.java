@@ -140,7 +140,7 @@ final class RevertTest {
             batch = other.next().batch();
         }
         long index = driver.replica.lastIndex() + 1 + random.nextInt(2);
-        return new InputBatch(
+        return InputBatch.of(
                 driver.replica.lastTerm() + random.nextInt(2),
                 index,
                 batch.timestampNanos() + random.nextInt(300),

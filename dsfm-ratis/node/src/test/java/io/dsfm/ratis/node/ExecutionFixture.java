@@ -136,7 +136,7 @@ abstract class ExecutionFixture {
     }
 
     final void openSession() throws IOException {
-        add(new InputBatch(
+        add(InputBatch.of(
                 1,
                 1,
                 1,
@@ -149,7 +149,7 @@ abstract class ExecutionFixture {
 
     final void submit(long term, long index, long number) throws IOException {
         byte[] bytes = LedgerMachine.input("input");
-        add(new InputBatch(
+        add(InputBatch.of(
                 term, index, index, List.of(new Input.Submit(CLIENT, 1, number, 0, false, 0, bytes.length)), bytes));
     }
 
@@ -177,7 +177,7 @@ abstract class ExecutionFixture {
     final Path otherState() throws IOException {
         Replica other = new Replica(PLAIN.create(), 1 << 10);
         other.execute(
-                new InputBatch(
+                InputBatch.of(
                         2,
                         280,
                         280,

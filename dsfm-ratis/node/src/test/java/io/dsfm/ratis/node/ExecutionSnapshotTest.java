@@ -8,8 +8,8 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.entry.InputBatchCodec;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.LogWorkerThread;
@@ -252,7 +252,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
     private boolean isRejected(Snapshots snapshots, String input) {
         Replica other = new Replica(PLAIN.create(), 1 << 10);
         other.execute(log.entries.get(1L), outcome -> {});
-        other.execute(new InputBatch(1, 2, 2, log.entries.get(2L).inputs(), LedgerMachine.input(input)), outcome -> {});
+        other.execute(InputBatch.of(1, 2, 2, log.entries.get(2L).inputs(), LedgerMachine.input(input)), outcome -> {});
         AtomicBoolean isRejected = new AtomicBoolean();
         snapshots.fetch(new SnapshotSource() {
             @Override

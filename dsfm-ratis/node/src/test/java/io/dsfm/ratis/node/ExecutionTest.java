@@ -64,7 +64,7 @@ final class ExecutionTest extends ExecutionFixture {
     void whatALeaderSendsWithoutEntriesWakesAnInstanceThatIsBehind() throws Exception {
         openSession();
         for (long index = 2; index <= 41; index++) {
-            InputBatch batch = new InputBatch(1, index, index, List.of(), new byte[0]);
+            InputBatch batch = InputBatch.of(1, index, index, List.of(), new byte[0]);
             log.entries.put(index, batch);
             execution.feed().onAppended(batch); // nobody is told
             execution.onEntriesOf(1);

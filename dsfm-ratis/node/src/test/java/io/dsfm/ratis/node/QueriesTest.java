@@ -143,7 +143,7 @@ final class QueriesTest {
             instance.execute(replica -> true).get(30, TimeUnit.SECONDS);
         }
 
-        append(new InputBatch(2, 2, 0, List.of(), new byte[0]));
+        append(InputBatch.of(2, 2, 0, List.of(), new byte[0]));
         feed.onCommitted(new EntryId(2, 2));
         release.drain();
 
@@ -211,7 +211,7 @@ final class QueriesTest {
         instances.forEach(instance -> instance.start((ordinal, position) -> false, new Listener()));
         release.onLeader(1, true);
         release.attach(CLIENT, Owner.NONE, sink);
-        append(new InputBatch(1, 1, 0, List.of(new Input.OpenSession(CLIENT, 1)), new byte[0]));
+        append(InputBatch.of(1, 1, 0, List.of(new Input.OpenSession(CLIENT, 1)), new byte[0]));
         feed.onCommitted(new EntryId(1, 1));
         TestGroup.eventually("the session", () -> {
             release.drain();
@@ -228,7 +228,7 @@ final class QueriesTest {
                     CLIENT, sink.session, inputs.size() + 1, 0, false, bytes.size(), input.length, ReleaseLevel.LOCAL));
             bytes.writeBytes(input);
         }
-        append(new InputBatch(1, index, 0, inputs, bytes.toByteArray()));
+        append(InputBatch.of(1, index, 0, inputs, bytes.toByteArray()));
     }
 
     private void append(InputBatch batch) {

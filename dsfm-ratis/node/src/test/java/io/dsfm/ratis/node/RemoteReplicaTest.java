@@ -139,7 +139,7 @@ final class RemoteReplicaTest {
                 submit(1, 1, 4, 0, wish.length),
                 submit(1, 1, 5, 7, bytes.length - 7),
                 submit(1, 1, 6, 7, 1));
-        InputBatch batch = new InputBatch(1, ++index, 1_000, inputs, bytes);
+        InputBatch batch = InputBatch.of(1, ++index, 1_000, inputs, bytes);
 
         assertThat(outcomes(there, batch)).isEqualTo(outcomes(here, batch)).hasSize(7);
 
@@ -258,7 +258,7 @@ final class RemoteReplicaTest {
 
     private InputBatch one(String text) {
         byte[] bytes = LedgerMachine.input(text);
-        return new InputBatch(
+        return InputBatch.of(
                 1, ++index, 1_000, List.of(new Input.OpenSession(1, 1), submit(1, 1, 1, 0, bytes.length)), bytes);
     }
 
@@ -295,7 +295,7 @@ final class RemoteReplicaTest {
 
     private InputBatch batch(List<Input> inputs) {
         byte[] bytes = LedgerMachine.input("timer 5");
-        return new InputBatch(1, ++index, index * 2_000_000, inputs, bytes);
+        return InputBatch.of(1, ++index, index * 2_000_000, inputs, bytes);
     }
 
     private List<Input> inputs(int count) {

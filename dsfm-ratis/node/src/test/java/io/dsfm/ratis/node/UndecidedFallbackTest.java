@@ -37,7 +37,7 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
         execution.release().fallbacks().connect(this);
         openSession();
         byte[] bytes = LedgerMachine.input("fail");
-        add(new InputBatch(1, 2, 2, List.of(new Input.Submit(CLIENT, 1, 1, 0, false, 0, bytes.length)), bytes));
+        add(InputBatch.of(1, 2, 2, List.of(new Input.Submit(CLIENT, 1, 1, 0, false, 0, bytes.length)), bytes));
         submit(1, 3, 2);
         awaitExecuted(3);
     }
@@ -82,7 +82,7 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
     @Test
     void aTruncatedFallbackHoldsNothingUp() throws Exception {
         log.entries.remove(3L);
-        add(new InputBatch(2, 2, 2, List.of(), new byte[0])); // no outcome takes the fallback's position
+        add(InputBatch.of(2, 2, 2, List.of(), new byte[0])); // no outcome takes the fallback's position
         execution.onCommitted(new EntryId(2, 2));
 
         eventually("the replacement is acknowledged", () -> execution.executed().equals(new EntryId(2, 2)));

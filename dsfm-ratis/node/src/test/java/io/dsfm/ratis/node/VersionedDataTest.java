@@ -9,7 +9,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.entry.InputBatchCodec;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.node.ReplayedGroup.Recorder;
 import io.dsfm.ratis.node.backup.Restore;

@@ -46,7 +46,7 @@ final class SwitchInPlaceTest {
 
         Log append(Input input) {
             replica.mark();
-            InputBatch batch = new InputBatch(1, replica.lastIndex() + 1, 1, List.of(input), "pay".getBytes(UTF_8));
+            InputBatch batch = InputBatch.of(1, replica.lastIndex() + 1, 1, List.of(input), "pay".getBytes(UTF_8));
             replica.execute(batch, outcome -> session.set(outcome.sessionId()));
             return this;
         }

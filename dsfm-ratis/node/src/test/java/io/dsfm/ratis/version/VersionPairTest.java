@@ -81,7 +81,7 @@ final class VersionPairTest {
 
     private InputBatch batch(Input input, String bytes) {
         index++;
-        return new InputBatch(1, index, index * 1_000_000, List.of(input), bytes.getBytes(StandardCharsets.UTF_8));
+        return InputBatch.of(1, index, index * 1_000_000, List.of(input), bytes.getBytes(StandardCharsets.UTF_8));
     }
 
     @Test

@@ -1,8 +1,6 @@
 package io.dsfm.ratis.node.log;
 
-import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.ReleaseLevel;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -44,21 +42,10 @@ public final class FlushDelay {
 
     /** An entry is being appended. Called before it is queued for the worker thread. */
     public void onAppended(InputBatch batch) {
-        if (pauseNanos > 0 && isUrgent(batch)) {
+        if (pauseNanos > 0 && batch.needsCommit()) {
             urgentIndex = batch.index();
             LockSupport.unpark(waiting);
         }
-    }
-
-    /** Whether the entry has a result that must be committed regardless of the group's release level. */
-    private static boolean isUrgent(InputBatch batch) {
-        for (Input input : batch.inputs()) {
-            if (input instanceof Input.OpenSession
-                    || input instanceof Input.Submit submit && submit.level() == ReleaseLevel.COMMITTED) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Waits until it is time to flush the entries written so far, which end at {@code writtenIndex}. */

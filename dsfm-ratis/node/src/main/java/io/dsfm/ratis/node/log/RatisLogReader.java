@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.log;
 
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.UncommittedTail;
-import io.dsfm.ratis.entry.InputBatchCodec;
 import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto.LogEntryBodyCase;

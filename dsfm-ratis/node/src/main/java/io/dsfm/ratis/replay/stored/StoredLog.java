@@ -3,7 +3,7 @@ package io.dsfm.ratis.replay.stored;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.entry.InputBatchCodec;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.segment.DamagedSegmentException;
 import io.dsfm.ratis.segment.OpenSegments;
 import io.dsfm.ratis.segment.SegmentFile.SegmentEnd;

@@ -231,7 +231,7 @@ final class SimNode {
         if (role != Role.LEADER || !host.hasRoom() || !host.isFit()) {
             return false;
         }
-        InputBatch batch = new InputBatch(disk.term, disk.log.last().index() + 1, simulation.nowNanos(), inputs, bytes);
+        InputBatch batch = InputBatch.of(disk.term, disk.log.last().index() + 1, simulation.nowNanos(), inputs, bytes);
         append(batch);
         for (int other = 0; other < scenario.nodes; other++) {
             sendAppend(other);

@@ -36,7 +36,7 @@ record SimSnapshot(EntryId last, EntryId executed, long position, long sequence,
         for (int client = 1; client <= CLIENTS; client++) {
             inputs.add(new Input.OpenSession(client, 0));
         }
-        replica.execute(new InputBatch(1, 1, 1, inputs, new byte[0]), outcome -> {});
+        replica.execute(InputBatch.of(1, 1, 1, inputs, new byte[0]), outcome -> {});
         return of(replica, new EntryId(1, 1));
     }
 

@@ -206,7 +206,7 @@ final class EntryFeedTest {
         assertThat(restarted.isReplay(0, 3)).isFalse();
 
         log.entries.remove(2L);
-        restarted.onAppended(new InputBatch(2, 2, 0, List.of(), new byte[0]));
+        restarted.onAppended(InputBatch.of(2, 2, 0, List.of(), new byte[0]));
 
         assertThat(restarted.isReplay(0, 1)).isTrue();
         assertThat(restarted.isReplay(0, 2)).isFalse();
@@ -237,7 +237,7 @@ final class EntryFeedTest {
     }
 
     private void append(long term, long index) {
-        InputBatch batch = new InputBatch(term, index, 0, List.of(), new byte[0]);
+        InputBatch batch = InputBatch.of(term, index, 0, List.of(), new byte[0]);
         log.entries.tailMap(index, true).clear();
         feed.onAppended(batch);
         log.entries.put(index, batch);

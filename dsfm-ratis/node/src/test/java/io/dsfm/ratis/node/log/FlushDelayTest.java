@@ -127,6 +127,6 @@ class FlushDelayTest {
     }
 
     private static InputBatch batch(long index, Input... inputs) {
-        return new InputBatch(1, index, 0, List.of(inputs), new byte[0]);
+        return InputBatch.of(1, index, 0, List.of(inputs), new byte[0]);
     }
 }

@@ -1,15 +1,8 @@
-package io.dsfm.ratis.entry;
+package io.dsfm.ratis.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.KeyLimits;
-import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.RequestKey;
-import io.dsfm.ratis.core.Settings;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

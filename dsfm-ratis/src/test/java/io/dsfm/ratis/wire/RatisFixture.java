@@ -1,4 +1,4 @@
-package io.dsfm.ratis.entry;
+package io.dsfm.ratis.wire;
 
 import org.apache.ratis.util.SizeInBytes;
 

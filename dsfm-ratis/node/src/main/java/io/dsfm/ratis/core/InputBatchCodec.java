@@ -1,0 +1,139 @@
+package io.dsfm.ratis.core;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Encodes a batch of inputs as a log entry. {@link InputReader} reads it.
+ *
+ * <p>The layout is big endian: format (1 byte), timestamp in nanoseconds (8), input count (4), then each input's kind
+ * (1) and fields. An input from an authenticated client is preceded by the kind {@code OWNER} (1) and the owner (16).
+ * Before that, a submitted input with an idempotency key has the kind {@code KEY} (1) and the key (16).
+ * Decoding does not copy payloads: the batch points into the entry's bytes.
+ *
+ * <p>Threading: stateless.
+ */
+public final class InputBatchCodec {
+
+    /** The size of an entry's header. */
+    public static final int HEADER_BYTES = 13;
+
+    /** The size of a submitted input, excluding its payload. */
+    public static final int SUBMIT_BYTES = 38;
+
+    static final byte FORMAT = 1;
+    static final byte SUBMIT = 1;
+    static final byte OPEN_SESSION = 2;
+    static final byte KEEP_ALIVE = 3;
+    static final byte FIRE_TIMERS = 4;
+    static final byte CHANGE_SETTINGS = 5;
+    static final byte CHECKPOINT = 6;
+    static final byte OWNER = 7;
+    private static final int OWNER_BYTES = 1 + Owner.BYTES;
+    static final byte KEY = 8;
+    private static final int KEY_BYTES = 1 + RequestKey.BYTES;
+    static final byte CHANGE_KEY_LIMITS = 9;
+    /** A separate kind, so that older nodes stop here instead of ignoring the version change. */
+    static final byte ACTIVATE = 40;
+
+    /** Real client ids are positive. */
+    static final long NO_CLIENT = 0;
+
+    static final int SKIP = 1;
+    static final int LEVEL_SHIFT = 1;
+
+    private InputBatchCodec() {}
+
+    /** Returns the encoded size of an input. */
+    public static int sizeBytes(Input input) {
+        return (input.owner().isNone() ? 0 : OWNER_BYTES) + bodyBytes(input);
+    }
+
+    private static int bodyBytes(Input input) {
+        if (input instanceof Input.Submit submit) {
+            return (submit.key() == null ? 0 : KEY_BYTES) + SUBMIT_BYTES + submit.length();
+        } else if (input instanceof Input.FireTimers) {
+            return 5;
+        } else if (input instanceof Input.ChangeSettings || input instanceof Input.ChangeKeyLimits) {
+            return 25;
+        } else if (input instanceof Input.Activate) {
+            return 9;
+        }
+        return 17; // every other kind has two 8-byte fields
+    }
+
+    /** Writes the entry header to an empty buffer. */
+    public static void writeHeader(ByteBuffer out, long timestampNanos, int inputs) {
+        out.put(FORMAT).putLong(timestampNanos).putInt(inputs);
+    }
+
+    /** Appends an input. For a submitted input, the remaining bytes of {@code bytes} are the payload. */
+    public static void write(ByteBuffer out, Input input, ByteBuffer bytes) {
+        RequestKey key = input instanceof Input.Submit submit ? submit.key() : null;
+        if (key != null) {
+            out.put(KEY).putLong(key.high()).putLong(key.low());
+        }
+        Owner owner = input.owner();
+        if (!owner.isNone()) {
+            out.put(OWNER).putLong(owner.high()).putLong(owner.low());
+        }
+        if (input instanceof Input.Submit submit) {
+            if (bytes.remaining() != submit.length()) {
+                throw new IllegalArgumentException("input length does not match its payload: length=" + submit.length()
+                        + ", bytes=" + bytes.remaining());
+            }
+            out.put(SUBMIT).putLong(submit.clientId()).putLong(submit.sessionId());
+            out.putLong(submit.requestNumber()).putLong(submit.acknowledgedThrough());
+            out.put((byte) ((submit.skip() ? SKIP : 0) | code(submit.level()) << LEVEL_SHIFT))
+                    .putInt(submit.length());
+            out.put(bytes);
+        } else if (input instanceof Input.OpenSession open) {
+            out.put(OPEN_SESSION).putLong(open.clientId()).putLong(open.correlationId());
+        } else if (input instanceof Input.KeepAlive keepAlive) {
+            out.put(KEEP_ALIVE).putLong(keepAlive.clientId()).putLong(keepAlive.sessionId());
+        } else if (input instanceof Input.CloseSession close) {
+            // Older versions decode this as a keep-alive for an unknown session, which is a no-op.
+            out.put(KEEP_ALIVE).putLong(close.clientId()).putLong(-close.sessionId());
+        } else if (input instanceof Input.FireTimers fire) {
+            out.put(FIRE_TIMERS).putInt(fire.limit());
+        } else if (input instanceof Input.ChangeSettings change) {
+            Settings settings = change.settings();
+            out.put(CHANGE_SETTINGS).putLong(settings.sessionTimeoutNanos()).putInt(settings.sessionsMax());
+            out.putInt(settings.answersKept())
+                    .putInt(settings.answerBytesKept())
+                    .putInt(settings.digestInterval());
+        } else if (input instanceof Input.ChangeKeyLimits change) {
+            KeyLimits limits = change.limits();
+            out.put(CHANGE_KEY_LIMITS).putLong(limits.minRetentionNanos()).putLong(limits.retentionNanos());
+            out.putLong(limits.bytesMax());
+        } else if (input instanceof Input.Checkpoint checkpoint) {
+            out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
+        } else if (input instanceof Input.Activate activate) {
+            out.put(ACTIVATE).putInt(activate.from()).putInt(activate.to());
+        } else if (input instanceof Input.Running running) {
+            // Older versions decode this, too, as a keep-alive for an unknown session.
+            out.put(KEEP_ALIVE).putLong(NO_CLIENT).putLong(running.version());
+        }
+    }
+
+    /**
+     * Validates an entry, and wraps it.
+     *
+     * @param bytes the whole entry; the batch keeps the array, so it must not be modified
+     * @throws IllegalArgumentException if the entry is malformed
+     */
+    public static InputBatch decode(long term, long index, byte[] bytes) {
+        InputReader reader = new InputReader(index, bytes);
+        boolean needsCommit = false;
+        while (reader.next()) {
+            needsCommit |= reader.isSubmit()
+                    ? reader.level() == ReleaseLevel.COMMITTED
+                    : reader.input() instanceof Input.OpenSession;
+        }
+        return new InputBatch(term, index, reader.timestampNanos(), needsCommit, bytes);
+    }
+
+    /** Encodes a per-request release level. 0 means no override, as in entries that predate this field. */
+    private static int code(ReleaseLevel level) {
+        return level == ReleaseLevel.LOCAL ? 0 : level.code();
+    }
+}

@@ -1,0 +1,269 @@
+package io.dsfm.ratis.core;
+
+import static io.dsfm.ratis.core.InputBatchCodec.ACTIVATE;
+import static io.dsfm.ratis.core.InputBatchCodec.CHANGE_KEY_LIMITS;
+import static io.dsfm.ratis.core.InputBatchCodec.CHANGE_SETTINGS;
+import static io.dsfm.ratis.core.InputBatchCodec.CHECKPOINT;
+import static io.dsfm.ratis.core.InputBatchCodec.FIRE_TIMERS;
+import static io.dsfm.ratis.core.InputBatchCodec.KEEP_ALIVE;
+import static io.dsfm.ratis.core.InputBatchCodec.KEY;
+import static io.dsfm.ratis.core.InputBatchCodec.OPEN_SESSION;
+import static io.dsfm.ratis.core.InputBatchCodec.OWNER;
+import static io.dsfm.ratis.core.InputBatchCodec.SUBMIT;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A flyweight over the inputs of a log entry, in the format of {@link InputBatchCodec}. It exposes the fields of an
+ * {@link Input.Submit} without creating one. Other inputs are rare, and are decoded into objects.
+ *
+ * <p>Threading: one thread.
+ *
+ * <p>Failure: a malformed entry causes an {@link IllegalArgumentException}.
+ */
+public final class InputReader {
+    /** The size of the smallest input. */
+    private static final int INPUT_BYTES_MIN = 5;
+
+    private final long index;
+    private final ByteBuffer in;
+    private final long timestampNanos;
+    /** The number of inputs after the current one. */
+    private int remaining;
+    /** Where the current input starts. */
+    private int start;
+
+    /** The current input, or null if it is a request. */
+    private @Nullable Input other;
+
+    private long clientId;
+    private long sessionId;
+    private long requestNumber;
+    private long acknowledgedThrough;
+    private boolean skip;
+    private int offset;
+    private int length;
+    private ReleaseLevel level = ReleaseLevel.LOCAL;
+    private Owner owner = Owner.NONE;
+    private @Nullable RequestKey key;
+
+    InputReader(long index, byte[] entry) {
+        this.index = index;
+        in = ByteBuffer.wrap(entry);
+        try {
+            byte format = in.get();
+            if (format != InputBatchCodec.FORMAT) {
+                throw damaged("unknown format " + format);
+            }
+            timestampNanos = in.getLong();
+            remaining = in.getInt();
+        } catch (BufferUnderflowException e) {
+            throw damaged("truncated entry");
+        }
+        if (remaining < 0 || remaining > in.remaining() / INPUT_BYTES_MIN) {
+            throw damaged("invalid input count " + remaining);
+        }
+    }
+
+    /** Returns an independent reader whose next input is this reader's current one. */
+    InputReader fork() {
+        InputReader fork = new InputReader(index, in.array());
+        fork.in.position(start);
+        fork.remaining = remaining + 1;
+        return fork;
+    }
+
+    /** Moves to the next input, or returns false at the end of the entry. */
+    public boolean next() {
+        if (remaining == 0) {
+            if (in.hasRemaining()) {
+                throw damaged("trailing bytes after the last input");
+            }
+            return false;
+        }
+        remaining--;
+        start = in.position();
+        try {
+            read();
+        } catch (BufferUnderflowException e) {
+            throw damaged("truncated entry");
+        }
+        return true;
+    }
+
+    private void read() {
+        byte kind = in.get();
+        key = null;
+        if (kind == KEY) {
+            key = new RequestKey(in.getLong(), in.getLong());
+            kind = in.get();
+        }
+        if (kind == OWNER) {
+            readOwner();
+            kind = in.get();
+            if (owner.isNone() || kind < SUBMIT || kind > KEEP_ALIVE) {
+                throw damaged("an owner before an input of kind " + kind);
+            }
+        } else {
+            owner = Owner.NONE;
+        }
+        if (kind == SUBMIT) {
+            other = null;
+            readSubmit();
+        } else if (key != null) {
+            throw damaged("an idempotency key before an input of kind " + kind);
+        } else {
+            other = readOther(kind);
+        }
+    }
+
+    private void readOwner() {
+        long high = in.getLong();
+        long low = in.getLong();
+        if (high != owner.high() || low != owner.low()) {
+            owner = new Owner(high, low);
+        }
+    }
+
+    private void readSubmit() {
+        clientId = in.getLong();
+        sessionId = in.getLong();
+        requestNumber = in.getLong();
+        acknowledgedThrough = in.getLong();
+        int flags = in.get();
+        skip = (flags & InputBatchCodec.SKIP) != 0;
+        level = level(flags >> InputBatchCodec.LEVEL_SHIFT);
+        length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw damaged("an input of " + length + " bytes");
+        }
+        offset = in.position();
+        in.position(offset + length);
+    }
+
+    private ReleaseLevel level(int code) {
+        try {
+            return code == 0 ? ReleaseLevel.LOCAL : ReleaseLevel.of(code);
+        } catch (IllegalArgumentException e) {
+            throw damaged(e.getMessage());
+        }
+    }
+
+    private Input readOther(byte kind) {
+        return switch (kind) {
+            case OPEN_SESSION -> new Input.OpenSession(in.getLong(), in.getLong(), owner);
+            case KEEP_ALIVE -> keepAlive(in.getLong(), in.getLong());
+            case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
+            case CHANGE_SETTINGS -> readSettings();
+            case CHANGE_KEY_LIMITS -> readKeyLimits();
+            case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
+            case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
+            default -> throw damaged("unknown kind of input " + kind);
+        };
+    }
+
+    private Input keepAlive(long client, long session) {
+        if (client == InputBatchCodec.NO_CLIENT && session > 0 && session <= Integer.MAX_VALUE) {
+            return new Input.Running((int) session);
+        }
+        return session < 0
+                ? new Input.CloseSession(client, -session, owner)
+                : new Input.KeepAlive(client, session, owner);
+    }
+
+    private Input readSettings() {
+        try {
+            return new Input.ChangeSettings(
+                    new Settings(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt()));
+        } catch (IllegalArgumentException e) {
+            throw damaged(e.getMessage());
+        }
+    }
+
+    private Input readKeyLimits() {
+        try {
+            return new Input.ChangeKeyLimits(new KeyLimits(in.getLong(), in.getLong(), in.getLong()));
+        } catch (IllegalArgumentException e) {
+            throw damaged(e.getMessage());
+        }
+    }
+
+    private IllegalArgumentException damaged(@Nullable String what) {
+        return new IllegalArgumentException("malformed log entry: index=" + index + ", at=" + in.position() + ", bytes="
+                + in.limit() + ", found: " + what);
+    }
+
+    long timestampNanos() {
+        return timestampNanos;
+    }
+
+    /** Returns the number of inputs after the current one. */
+    int remaining() {
+        return remaining;
+    }
+
+    /** Returns the current input as an object. */
+    public Input input() {
+        return other != null
+                ? other
+                : new Input.Submit(
+                        clientId,
+                        sessionId,
+                        requestNumber,
+                        acknowledgedThrough,
+                        skip,
+                        offset,
+                        length,
+                        level,
+                        owner,
+                        key);
+    }
+
+    /** Whether the current input is an {@link Input.Submit}. Only then are the following accessors valid. */
+    public boolean isSubmit() {
+        return other == null;
+    }
+
+    long clientId() {
+        return clientId;
+    }
+
+    long sessionId() {
+        return sessionId;
+    }
+
+    long requestNumber() {
+        return requestNumber;
+    }
+
+    long acknowledgedThrough() {
+        return acknowledgedThrough;
+    }
+
+    boolean skip() {
+        return skip;
+    }
+
+    int offset() {
+        return offset;
+    }
+
+    int length() {
+        return length;
+    }
+
+    ReleaseLevel level() {
+        return level;
+    }
+
+    Owner owner() {
+        return owner;
+    }
+
+    @Nullable
+    RequestKey key() {
+        return key;
+    }
+}
