@@ -62,6 +62,19 @@ public interface OutcomeSink {
         onOutcome(outcome.build());
     }
 
+    /** Accepts the confirmation of an executed request's provisional result, in order with the results. */
+    default void onConfirmed(long clientId, long sessionId, long requestNumber, long index, long sequence) {
+        onOutcome(Outcome.newBuilder()
+                .setClientId(clientId)
+                .setSessionId(sessionId)
+                .setRequestNumber(requestNumber)
+                .setKind(io.dsfm.ratis.proto.OutcomeKind.EXECUTED)
+                .setIndex(index)
+                .setSequence(sequence)
+                .setSettlement(io.dsfm.ratis.proto.Settlement.CONFIRMED)
+                .build());
+    }
+
     /** Reports that a session requested on this connection is open. */
     void onSessionOpened(SessionOpened opened);
 
