@@ -18,7 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FrameDecoder extends LengthFieldBasedFrameDecoder {
 
+    /** Reads the most frequent frames in place, without creating messages. */
+    public interface Shortcut {
+        /**
+         * Handles a frame, or returns false to leave it to the parser. All earlier frames have been delivered.
+         *
+         * @param in holds the message, without its length prefix; valid only during the call
+         */
+        boolean tryRead(ByteBuf in, int offset, int length);
+    }
+
     private final Parser<? extends MessageLite> parser;
+    private Shortcut shortcut = (in, offset, length) -> false;
     /** Never above the limit passed to the constructor. */
     private int limitBytes;
 
@@ -34,6 +45,11 @@ public final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     /** Changes the limit from the next frame on. It must not exceed the limit passed to the constructor. */
     public void limit(int bytes) {
         limitBytes = bytes;
+    }
+
+    /** Offers each further frame to {@code reader} before parsing it. */
+    public void shortcut(Shortcut reader) {
+        shortcut = reader;
     }
 
     /** Discards all further input. */
@@ -54,6 +70,14 @@ public final class FrameDecoder extends LengthFieldBasedFrameDecoder {
                 discarding = true;
                 throw new TooLongFrameException(
                         "frame too long: lengthBytes=" + lengthBytes + ", accepted: up to " + limitBytes);
+            }
+            int offset = in.readerIndex() + WireProtocol.LENGTH_BYTES;
+            if (lengthBytes > in.writerIndex() - offset) {
+                return null;
+            }
+            if (shortcut.tryRead(in, offset, (int) lengthBytes)) {
+                in.readerIndex(offset + (int) lengthBytes);
+                return null;
             }
         }
         ByteBuf frame = (ByteBuf) super.decode(context, in);
