@@ -446,8 +446,7 @@ public record NodeConfig(
      * @param outputBytes the maximum output of a state machine for one input; 64 bytes to 16 MiB, default 256 KiB
      * @param entryBytes the maximum bytes of inputs per log entry; {@code inputBytes} + 1 KiB to 32 MiB, default 1 MiB
      * @param entryInputs the maximum inputs per log entry; 1 to 16,384, default 2,048
-     * @param entriesInFlight the maximum entries whose results are not yet released; 1 to 64, default 4. At
-     *     {@code local} and {@code covered}, up to 8,192 entries may be uncommitted
+     * @param entriesInFlight the maximum entries whose results are not yet released; 1 to 64, default 4
      * @param pendingInputs the maximum inputs waiting to be batched into an entry; further requests are refused as
      *     busy; 16 to 1,048,576, default 65,536
      * @param queuedInputs the maximum inputs queued for one instance; beyond this the node pauses reading the log;

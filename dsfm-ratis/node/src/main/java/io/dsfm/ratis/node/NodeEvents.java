@@ -23,13 +23,13 @@ final class NodeEvents implements GroupStateMachine.Listener {
     private static final long NOT_LEADING = 0;
 
     private final NodeParts parts;
-    private final boolean isCovered;
+    private final boolean isLocal;
     /** The term in which this node leads, or {@link #NOT_LEADING}. */
     private final AtomicLong ledTerm = new AtomicLong(NOT_LEADING);
 
     NodeEvents(NodeParts parts) {
         this.parts = parts;
-        this.isCovered = ReleaseRules.level(parts.config) == ReleaseLevel.COVERED;
+        this.isLocal = ReleaseRules.level(parts.config) == ReleaseLevel.LOCAL;
     }
 
     @Override
@@ -41,15 +41,16 @@ final class NodeEvents implements GroupStateMachine.Listener {
     @Override
     public void onReleased() {
         parts.replicationDelay.flush();
-        if (!parts.inputPath.isAwaitingResults()) {
+        if (!parts.inputPath.mayAppend()) {
             return;
         }
-        // At covered, the caller is usually the event loop that delivered an acknowledgement, and can append inline. At
-        // local, the caller is a busy instance. A Ratis thread must not append: it could deadlock on the append lock.
-        if (isCovered && !(Thread.currentThread() instanceof Daemon)) {
-            parts.inputPath.drain();
-        } else {
+        // The caller is usually the event loop that delivered an acknowledgement, and can append inline. At local, it
+        // is
+        // a busy instance. A Ratis thread must not append: it could deadlock on the append lock.
+        if (isLocal || Thread.currentThread() instanceof Daemon) {
             parts.inputPath.signal();
+        } else {
+            parts.inputPath.drain();
         }
     }
 

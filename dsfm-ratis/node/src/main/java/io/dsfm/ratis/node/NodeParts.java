@@ -184,7 +184,6 @@ final class NodeParts {
                 () -> view.progress().timestampNanos());
         inputPath = new InputPath(
                 config.limits(),
-                level == ReleaseLevel.COMMITTED,
                 settings(),
                 keyLimits(),
                 log,

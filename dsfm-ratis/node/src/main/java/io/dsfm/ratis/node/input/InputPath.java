@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * already is (see {@link DutyThread}). The background thread appends due timers, and inputs that had to wait for room.
  *
  * <p>Invariants: inputs are appended in the order in which they were accepted. Timestamps never decrease. At most
- * {@code limits.entries-in-flight} entries are uncommitted or, if results do not wait for the commit, unreleased.
+ * {@code limits.entries-in-flight} entries have results that cannot be released yet.
  */
 public final class InputPath {
 
@@ -44,14 +44,13 @@ public final class InputPath {
     /** Exceeded by at most one entry. Keeps a stalled disk from filling Ratis's queue, which would block the caller. */
     private static final long IN_FLIGHT_BYTES_MAX = 16L << 20;
 
-    /** The limit on uncommitted entries when results do not wait for the commit: enough for a 1 s disk stall. */
+    /** The limit on entries that Ratis has not reported as committed: enough for a 1 s disk stall. */
     private static final int UNCOMMITTED_ENTRIES_MAX = 8_192;
 
     /** How long shutdown waits for an append that is blocked on the disk. */
     private static final long STOP_NANOS = 10_000_000_000L;
 
     private final NodeConfig.Limits limits;
-    private final boolean resultsWaitForCommit;
     private final Settings settings;
     private final KeyLimits keyLimits;
     private final LogWriter log;
@@ -72,7 +71,7 @@ public final class InputPath {
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
-    private final UnreleasedEntries unreleased = new UnreleasedEntries();
+    private final UnreleasedEntries unreleased;
     /** A dequeued input that did not fit into the previous entry. */
     private volatile @Nullable PendingInput carried;
 
@@ -81,7 +80,6 @@ public final class InputPath {
     /**
      * Creates the input path without starting it.
      *
-     * @param resultsWaitForCommit whether the group's release level is {@code committed}
      * @param settings appended to the log whenever they differ from the replicated settings
      * @param keyLimits likewise, but only in a group that uses idempotency keys
      * @param logTime the timestamp for entries, in nanoseconds since the epoch
@@ -90,7 +88,6 @@ public final class InputPath {
      */
     public InputPath(
             NodeConfig.Limits limits,
-            boolean resultsWaitForCommit,
             Settings settings,
             KeyLimits keyLimits,
             LogWriter log,
@@ -101,7 +98,7 @@ public final class InputPath {
             MetricRegistry registry,
             Fatal fatal) {
         this.limits = limits;
-        this.resultsWaitForCommit = resultsWaitForCommit;
+        this.unreleased = new UnreleasedEntries(limits.entriesInFlight());
         this.settings = settings;
         this.keyLimits = keyLimits;
         this.log = log;
@@ -168,9 +165,9 @@ public final class InputPath {
         }
     }
 
-    /** Whether inputs may be waiting for earlier results to be released. */
-    public boolean isAwaitingResults() {
-        return !resultsWaitForCommit && hasWaiting();
+    /** Whether inputs are waiting and earlier results may have made room for them. */
+    public boolean mayAppend() {
+        return hasWaiting() && unreleased.mayHaveRoom(execution.releasableIndex());
     }
 
     /** The number of queued inputs. */
@@ -216,12 +213,9 @@ public final class InputPath {
     }
 
     private boolean hasRoom() {
-        int uncommitted = inFlight.get();
-        int unanswered = unreleased.count(log.term(), execution.releasableIndex());
-        boolean hasSlot = resultsWaitForCommit
-                ? uncommitted < limits.entriesInFlight()
-                : uncommitted < UNCOMMITTED_ENTRIES_MAX && unanswered < limits.entriesInFlight();
-        return hasSlot && inFlightBytes.get() < IN_FLIGHT_BYTES_MAX;
+        return unreleased.count(log.term(), execution.releasableIndex()) < limits.entriesInFlight()
+                && inFlight.get() < UNCOMMITTED_ENTRIES_MAX
+                && inFlightBytes.get() < IN_FLIGHT_BYTES_MAX;
     }
 
     private boolean hasWaiting() {
@@ -350,7 +344,7 @@ public final class InputPath {
             }
         }
         inFlight.decrementAndGet();
-        if (mayBeDueAgain || hasWaiting()) {
+        if (mayBeDueAgain || appended.fate() != LogWriter.Fate.COMMITTED || mayAppend()) {
             duty.signal();
         }
     }

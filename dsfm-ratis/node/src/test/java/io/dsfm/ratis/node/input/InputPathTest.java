@@ -25,8 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** How much goes into the log at once. */
 final class InputPathTest implements LogWriter {
@@ -75,7 +73,7 @@ final class InputPathTest implements LogWriter {
     /** More than Ratis keeps for a disk that stands still would stop the thread that appends, under the log's lock. */
     @Test
     void theBytesUnderWayAreBoundedWhereAnswersDoNotWaitForTheDisk() {
-        InputPath path = path(false);
+        InputPath path = path();
         long number = 0;
         for (boolean goesOn = true; goesOn; goesOn = path.doWork()) {
             for (int i = 0; i < 16; i++) {
@@ -91,7 +89,7 @@ final class InputPathTest implements LogWriter {
 
     @Test
     void whatClientsWaitForIsBoundedAndWhatTheyDoNotWaitForMayBeUnderWay() {
-        InputPath path = path(false);
+        InputPath path = path();
         releasableIndex = lastIndex;
         long number = 0;
         int entries = 0;
@@ -101,18 +99,20 @@ final class InputPathTest implements LogWriter {
         assertThat(entries).isEqualTo(NodeConfig.Limits.DEFAULT.entriesInFlight());
         assertThat(ended).isEqualTo(entries);
 
+        assertThat(path.mayAppend()).as("a wake-up would find no room").isFalse();
+
         releasableIndex++;
 
+        assertThat(path.mayAppend()).isTrue();
         assertThat(path.doWork()).as("one is answered").isTrue();
         path.offer(input(++number));
         assertThat(path.doWork()).isFalse();
         assertThat(underWay).as("none is committed").hasSize(entries + 1);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aSingleInputDoesNotWaitForTheEntryInFlight(boolean answersWaitForCommit) {
-        InputPath path = path(answersWaitForCommit);
+    @Test
+    void aSingleInputDoesNotWaitForTheEntryInFlight() {
+        InputPath path = path();
         releasableIndex = lastIndex;
         path.offer(input(1, 1));
         assertThat(path.doWork()).isTrue();
@@ -125,7 +125,7 @@ final class InputPathTest implements LogWriter {
     /** The disk may stand still for a second. */
     @Test
     void resultsThatDoNotWaitForTheDiskAreNotHeldUpByIt() {
-        InputPath path = path(false);
+        InputPath path = path();
         for (int number = 1; number <= 5_000; number++) {
             path.offer(PendingInput.own(new Input.Checkpoint(number, 0)));
             assertThat(path.doWork()).as("entry %s", number).isTrue();
@@ -138,7 +138,7 @@ final class InputPathTest implements LogWriter {
     /** What was truncated is never answered. */
     @Test
     void whatAnEarlierLeadershipLeftOpenIsNotWaitedFor() {
-        InputPath path = path(false);
+        InputPath path = path();
         releasableIndex = lastIndex;
         long number = 0;
         do {
@@ -155,7 +155,7 @@ final class InputPathTest implements LogWriter {
     /** The machine's clock may be set back by hours. */
     @Test
     void checkpointsDoNotDependOnTheTimeOfDay() {
-        InputPath path = path(true);
+        InputPath path = path();
         assertThat(checkpoints(path, 1)).isEqualTo(1);
         logTime = -TimeUnit.HOURS.toNanos(1);
         nanos += TimeUnit.MILLISECONDS.toNanos(10);
@@ -179,7 +179,7 @@ final class InputPathTest implements LogWriter {
     /** One that has yet to undo what was cut off the log may be of a version that the group has never had. */
     @Test
     void onlyWhoHasExecutedTheWholeLogSaysWhichVersionRuns() {
-        InputPath path = path(true);
+        InputPath path = path();
         mostAdvanced = progress(lastIndex, 2);
         level = null;
         path.offer(input(1));
@@ -196,7 +196,7 @@ final class InputPathTest implements LogWriter {
     /** Nor does anything come between the change and what has become of it, which does not wait for an input. */
     @Test
     void whatHasBecomeOfAChangeIsSaidNext() {
-        InputPath path = path(true);
+        InputPath path = path();
         level = progress(lastIndex, 1);
         path.offer(input(1));
         assertThat(path.doWork()).isTrue();
@@ -218,7 +218,7 @@ final class InputPathTest implements LogWriter {
     /** A timer executes by the rules of a version too. */
     @Test
     void noTimerFiresBeforeTheLogSaysWhichVersionRuns() {
-        InputPath path = path(true);
+        InputPath path = path();
         mostAdvanced = new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, KeyUsage.NONE, 2);
         level = null;
         assertThat(path.doWork()).isFalse();
@@ -234,7 +234,7 @@ final class InputPathTest implements LogWriter {
     @Test
     void theLimitsForKeysEnterTheLogJustAheadOfTheFirstKey() {
         keyLimits = new KeyLimits(1, 2, 3);
-        InputPath path = path(false);
+        InputPath path = path();
         path.offer(input(1, 0));
         assertThat(path.doWork()).isTrue();
         assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs())
@@ -260,10 +260,9 @@ final class InputPathTest implements LogWriter {
         return new Progress(index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, KeyUsage.NONE, version);
     }
 
-    private InputPath path(boolean answersWaitForCommit) {
+    private InputPath path() {
         return new InputPath(
                 NodeConfig.Limits.DEFAULT,
-                answersWaitForCommit,
                 Settings.INITIAL,
                 keyLimits,
                 this,

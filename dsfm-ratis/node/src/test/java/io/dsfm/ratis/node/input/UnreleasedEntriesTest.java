@@ -7,7 +7,26 @@ import org.junit.jupiter.api.Test;
 
 class UnreleasedEntriesTest {
 
-    private final UnreleasedEntries awaited = new UnreleasedEntries();
+    private final UnreleasedEntries awaited = new UnreleasedEntries(2);
+
+    @Test
+    void onlyTheOldestEntryMakesRoomAtTheLimit() {
+        awaited.add(new EntryId(1, 5));
+        assertThat(awaited.mayHaveRoom(4)).isTrue();
+        awaited.add(new EntryId(1, 6));
+        assertThat(awaited.mayHaveRoom(4)).isFalse();
+        assertThat(awaited.mayHaveRoom(5)).isTrue();
+    }
+
+    @Test
+    void anEntryOfAnEarlierTermDoesNotHideRoom() {
+        awaited.add(new EntryId(1, 500));
+        awaited.add(new EntryId(1, 501));
+        assertThat(awaited.count(3, 20)).isZero();
+        awaited.add(new EntryId(3, 21));
+        awaited.add(new EntryId(3, 22));
+        assertThat(awaited.mayHaveRoom(21)).isTrue();
+    }
 
     @Test
     void whatIsAnsweredIsNotAwaited() {
