@@ -10,6 +10,7 @@ import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.peer.FlushHook;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.statemachine.Digest64;
@@ -97,6 +98,7 @@ final class GroupStateMachine extends BaseStateMachine {
             @Override
             public CompletableFuture<Void> flush(long writtenIndex) {
                 logThread.onWriting();
+                FlushHook.onFlushing(getServer().join());
                 execution.flushes().await(writtenIndex);
                 return CompletableFuture.completedFuture(null);
             }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.metrics.NodeMetric.Kind;
+import io.dsfm.ratis.peer.FlushHook;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -51,9 +52,16 @@ final class RatisTimers {
                     .filter(metric -> metric.component.equals(component) && metric.kind == Kind.SUMMARY)
                     .map(metric -> metric.ratisName);
             Stream.concat(read, OTHERS.getOrDefault(component, List.of()).stream())
-                    .map(name -> MetricRegistry.name(info.getApplicationName(), component, info.getPrefix(), name))
-                    .forEach(name ->
-                            created.getDropWizardMetricRegistry().timer(name, () -> new Timer(new HdrReservoir())));
+                    .forEach(name -> created.getDropWizardMetricRegistry()
+                            .timer(
+                                    MetricRegistry.name(info.getApplicationName(), component, info.getPrefix(), name),
+                                    () -> timer(name)));
         }
+    }
+
+    private static Timer timer(String name) {
+        return name.equals(SegmentedRaftLogMetrics.RAFT_LOG_FLUSH_TIME)
+                ? new FlushHook(new HdrReservoir())
+                : new Timer(new HdrReservoir());
     }
 }

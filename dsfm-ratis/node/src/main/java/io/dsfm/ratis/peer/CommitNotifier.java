@@ -9,7 +9,8 @@ import java.util.function.LongSupplier;
  * entries. On an idle log it would wait for the next heartbeat, delaying the follower's result stream by up to a few
  * hundred milliseconds.
  *
- * <p>Threading: one thread at a time; the timer thread calls {@code onDue}.
+ * <p>Threading: one thread at a time; the timer, normally the link's event loop, calls {@code onDue}. At most one call is
+ * scheduled at a time and none is cancelled, so an entry costs no timer operation.
  */
 final class CommitNotifier {
 

@@ -20,8 +20,13 @@ final class CommitRule {
      * @return the commit index, or {@link #NONE}
      */
     static long committed(long[] matchIndices, long leaderTerm, LongUnaryOperator termOf) {
-        Arrays.sort(matchIndices);
-        long index = matchIndices[(matchIndices.length - 1) / 2];
+        long index = majorityIndex(matchIndices);
         return index > NONE && termOf.applyAsLong(index) == leaderTerm ? index : NONE;
+    }
+
+    /** Returns the highest index that a majority has on disk, whatever its term. Sorts the argument. */
+    static long majorityIndex(long[] matchIndices) {
+        Arrays.sort(matchIndices);
+        return matchIndices[(matchIndices.length - 1) / 2];
     }
 }

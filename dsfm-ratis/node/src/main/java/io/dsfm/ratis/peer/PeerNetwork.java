@@ -2,10 +2,12 @@ package io.dsfm.ratis.peer;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * Carries messages between the nodes of a group. Messages may be delayed, lost, duplicated or reordered. Preserving the
@@ -74,11 +76,36 @@ public interface PeerNetwork extends AutoCloseable {
      */
     CompletableFuture<byte[]> ask(String node, PeerMessage message, byte[] body);
 
+    /** Sends a request, and spares it the copy on the heap if the network has buffers of its own. */
+    default CompletableFuture<byte[]> ask(String node, PeerMessage message, PeerBody body) {
+        byte[] bytes = new byte[body.sizeBytes()];
+        body.writeTo(ByteBuffer.wrap(bytes));
+        return ask(node, message, bytes);
+    }
+
     /**
      * Sends a one-way message over the link to the node or, failing that, over the link from it. The latter reaches a
      * member that this node does not know about yet.
      */
     void tell(String node, PeerMessage message, byte[] body);
+
+    /**
+     * Like {@link #tell}, but prefers the link from the node. A message that responds to the node's requests then
+     * carries TCP's acknowledgement of them.
+     */
+    default void tellBack(String node, PeerMessage message, byte[] body) {
+        tell(node, message, body);
+    }
+
+    /** Runs {@code replies}, which completes replies to the node, and sends them in one write if possible. */
+    default void replyTogether(String node, Runnable replies) {
+        replies.run();
+    }
+
+    /** The thread that writes to the link to the node, if it accepts tasks. They must not block. */
+    default Optional<ScheduledExecutorService> eventLoop(String node) {
+        return Optional.empty();
+    }
 
     /**
      * Replaces the other members and their addresses after a membership change. May be called before or after

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peer;
 
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,6 +17,17 @@ public interface PeerReceiver {
      * @return the reply; if it fails, the exception's message is sent back
      */
     CompletableFuture<byte[]> onAsk(String from, PeerMessage message, byte[] body);
+
+    /**
+     * Handles a request that is still in the network's buffer.
+     *
+     * @param body valid only during this call
+     */
+    default CompletableFuture<byte[]> onAsk(String from, PeerMessage message, ByteBuffer body) {
+        byte[] bytes = new byte[body.remaining()];
+        body.get(bytes);
+        return onAsk(from, message, bytes);
+    }
 
     /** Handles a one-way message. */
     void onTell(String from, PeerMessage message, byte[] body);

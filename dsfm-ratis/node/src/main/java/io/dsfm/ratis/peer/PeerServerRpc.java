@@ -31,15 +31,13 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
-import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
-import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +71,8 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
             Executors.newSingleThreadScheduledExecutor(Daemons.named("peer-timer"));
     private final RequestAdapter adapter;
     private final Map<String, PipelinedLogAppender> appenders = new ConcurrentHashMap<>();
+    /** Null until this node has had a follower. */
+    private volatile @Nullable EarlyCommit earlyCommit;
 
     PeerServerRpc(PeerRpcType type, RaftServer server, PeerWiring wiring) {
         this.type = type;
@@ -131,7 +131,11 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     /** Makes this the follower's current appender, which is notified when the link comes up. */
     void register(PipelinedLogAppender appender) {
-        PipelinedLogAppender before = appenders.put(appender.getFollowerId().toString(), appender);
+        String node = appender.getFollowerId().toString();
+        if (earlyCommit == null) {
+            earlyCommit = new EarlyCommit(appender.getServer(), appenders::get, listener, timer(node));
+        }
+        PipelinedLogAppender before = appenders.put(node, appender);
         if (before != null && before.getLeaderState().equals(appender.getLeaderState())) {
             // Ratis forgets the match index when it restarts an appender. The follower would be sent everything again,
             // or be sent nothing and never count as caught up.
@@ -187,47 +191,22 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         return delay;
     }
 
-    /** Schedules delayed sends. Its tasks must not block. */
-    ScheduledExecutorService timer() {
-        return timer;
+    /** Schedules delayed sends to the node, on the thread that would write them if possible. Tasks must not block. */
+    ScheduledExecutorService timer(String node) {
+        return network.eventLoop(node).orElse(timer);
     }
 
-    /**
-     * Checks whether a follower's new match index commits more entries. Ratis reaches the same conclusion, but two
-     * thread hand-offs later.
-     */
-    void onMatched(RaftServer.Division division) {
-        // Read the term first, so that match indices are never counted for a later term.
-        long term = division.getInfo().getCurrentTerm();
-        RaftConfiguration members = division.getRaftConf();
-        if (!members.getPreviousPeers().isEmpty() || !division.getInfo().isLeader()) {
-            return; // joint consensus is left to Ratis
-        }
-        Collection<RaftPeer> voters = members.getCurrentPeers();
-        RaftLog log = division.getRaftLog();
-        long[] matched = new long[voters.size()];
-        int next = 0;
-        for (RaftPeer voter : voters) {
-            if (voter.getId().equals(division.getId())) {
-                matched[next++] = log.getFlushIndex();
-                continue;
-            }
-            PipelinedLogAppender appender = appenders.get(voter.getId().toString());
-            if (appender == null) {
-                return;
-            }
-            matched[next++] = appender.getFollower().getMatchIndex();
-        }
-        long index = CommitRule.committed(matched, term, entry -> termOf(log, entry));
-        // Recheck the configuration, so that no entry after a membership change is counted with the old voters.
-        if (index != CommitRule.NONE && members.equals(division.getRaftConf())) {
-            listener.onDurable(term, index);
-        }
+    /** A follower's match index has advanced. */
+    void onMatched() {
+        Objects.requireNonNull(earlyCommit).onMatched();
     }
 
-    private static long termOf(RaftLog log, long index) {
-        TermIndex entry = log.getTermIndex(index);
-        return entry == null ? RaftLog.INVALID_LOG_INDEX : entry.getTerm();
+    /** This node's log worker has finished a flush. */
+    void onFlushed() {
+        EarlyCommit check = earlyCommit;
+        if (check != null) {
+            check.onFlushed();
+        }
     }
 
     /** Reports that replication has failed permanently. */
@@ -276,10 +255,17 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request) {
+        String node = target(request.getServerRequest());
+        return append(node, request)
+                .thenApply(reply -> parse(node, PeerMessage.APPEND_ENTRIES, reply, AppendEntriesReplyProto.parser()));
+    }
+
+    /** Sends entries or a heartbeat, and returns the serialized reply. */
+    CompletableFuture<byte[]> append(String node, AppendEntriesRequestProto request) {
         long nanos = request.getEntriesCount() == 0 ? time.now() : GroupTime.UNKNOWN;
         AppendEntriesRequestProto extended =
                 nanos == GroupTime.UNKNOWN ? request : ExtraFields.withTime(request, nanos);
-        return ask(PeerMessage.APPEND_ENTRIES, request.getServerRequest(), extended, AppendEntriesReplyProto.parser());
+        return network.ask(node, PeerMessage.APPEND_ENTRIES, new ProtobufBody(extended));
     }
 
     @Override
@@ -328,13 +314,18 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     private <T> CompletableFuture<T> ask(
             PeerMessage message, RaftRpcRequestProto to, MessageLite request, Parser<T> replyParser) {
-        return network.ask(target(to), message, request.toByteArray()).thenApply(reply -> {
-            try {
-                return replyParser.parseFrom(reply);
-            } catch (InvalidProtocolBufferException e) {
-                throw new IllegalStateException("malformed Raft reply: node=" + target(to) + ", message=" + message, e);
-            }
-        });
+        String node = target(to);
+        return network.ask(node, message, new ProtobufBody(request))
+                .thenApply(reply -> parse(node, message, reply, replyParser));
+    }
+
+    /** Parses a node's reply; throws {@link IllegalStateException} if it is malformed. */
+    static <T> T parse(String node, PeerMessage message, byte[] reply, Parser<T> parser) {
+        try {
+            return parser.parseFrom(reply);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("malformed Raft reply: node=" + node + ", message=" + message, e);
+        }
     }
 
     private static String target(RaftRpcRequestProto request) {

@@ -42,7 +42,7 @@ import org.slf4j.event.Level;
  * <p>Invariants: non-volatile fields are accessed only inside the duty cycle. Requests are sent in log order. After any
  * failure, all unanswered requests are resent, because a lost link fails its requests in no particular order.
  */
-final class PipelinedLogAppender extends LogAppenderBase {
+final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(PipelinedLogAppender.class);
     /** The limit on the entries in one request. A larger entry is sent alone. */
@@ -60,6 +60,9 @@ final class PipelinedLogAppender extends LogAppenderBase {
     private static final long NOT_WAITING = Long.MIN_VALUE;
 
     private final PeerServerRpc rpc;
+    private final String node;
+    private final long term;
+    private final RequestTemplate template = new RequestTemplate();
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final SendPacer pacer;
     private final CommitNotifier commitNotifier;
@@ -86,11 +89,9 @@ final class PipelinedLogAppender extends LogAppenderBase {
     /** The thread that has triggered a heartbeat but not yet read the call id. Ratis's lock allows one at a time. */
     private volatile @Nullable Thread triggering;
 
-    /** A completed request, with its reply or failure. */
+    /** A completed request, with its serialized reply or its failure. */
     private record Completed(
-            Sent sent,
-            @Nullable AppendEntriesReplyProto reply,
-            @Nullable Throwable failure) {}
+            Sent sent, byte @Nullable [] reply, @Nullable Throwable failure) {}
 
     PipelinedLogAppender(RaftServer.Division server, LeaderState leaderState, FollowerInfo follower) {
         this(server, leaderState, follower, new StickySignal(follower.getName()));
@@ -102,10 +103,22 @@ final class PipelinedLogAppender extends LogAppenderBase {
         super(server, leaderState, follower);
         this.signal = signal;
         rpc = (PeerServerRpc) getServerRpc();
-        pacer = new SendPacer(rpc.delay(), rpc.timer(), this::drain);
+        node = follower.getId().toString();
+        term = server.getInfo().getCurrentTerm();
+        pacer = new SendPacer(rpc.delay(), rpc.timer(node), this::drain);
         snapshots = new SnapshotSender(this, rpc);
-        commitNotifier = new CommitNotifier(rpc.timer(), System::nanoTime, this::drain);
+        commitNotifier = new CommitNotifier(rpc.timer(node), System::nanoTime, this::drain);
         rpc.register(this);
+    }
+
+    @Override
+    public long term() {
+        return term;
+    }
+
+    @Override
+    public long matchIndex() {
+        return getFollower().getMatchIndex();
     }
 
     /**
@@ -204,7 +217,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
     }
 
     private boolean isConnected() {
-        return rpc.isConnected(getFollowerId().toString());
+        return rpc.isConnected(node);
     }
 
     private void drain() {
@@ -244,9 +257,11 @@ final class PipelinedLogAppender extends LogAppenderBase {
 
     private void take(Completed completed) {
         Sent sent = completed.sent();
-        AppendEntriesReplyProto reply = completed.reply();
+        byte[] reply = completed.reply();
         if (reply != null) {
-            onReply(sent, reply);
+            onReply(
+                    sent,
+                    PeerServerRpc.parse(node, PeerMessage.APPEND_ENTRIES, reply, AppendEntriesReplyProto.parser()));
         } else if (window.isCurrent(sent)) {
             LOG.debug(
                     "{}: request failed: firstIndex={}, {}",
@@ -264,7 +279,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
         switch (reply.getResult()) {
             case SUCCESS -> {
                 window.onSuccess();
-                rpc.lease().onHeard(getFollowerId().toString(), sent.atNanos());
+                rpc.lease().onHeard(node, sent.atNanos());
                 if (sent.atNanos() - commitReportedNanos >= COMMIT_REPORT_NANOS) {
                     commitReportedNanos = sent.atNanos();
                     getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
@@ -273,7 +288,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
                 if (sent.entries() > 0 && follower.updateMatchIndex(reply.getMatchIndex())) {
                     follower.updateNextIndex(reply.getMatchIndex() + 1);
                     if (reply.getTerm() == getServer().getInfo().getCurrentTerm()) {
-                        rpc.onMatched(getServer());
+                        rpc.onMatched();
                     }
                     getLeaderState().onFollowerSuccessAppendEntries(follower);
                 }
@@ -396,7 +411,13 @@ final class PipelinedLogAppender extends LogAppenderBase {
         }
         RaftLog log = getRaftLog();
         List<LogEntryProto> entries = EntryBatch.take(log::get, firstIndex, log.getNextIndex(), REQUEST_BYTES_MAX);
-        return entries.isEmpty() ? null : newRequest(entries, previous, callId);
+        if (entries.isEmpty()) {
+            return null;
+        }
+        AppendEntriesRequestProto lean = previous == null
+                ? null
+                : template.tryBuild(entries, previous, log.getLastCommittedIndex(), callId, System.nanoTime());
+        return lean != null ? lean : newRequest(entries, previous, callId);
     }
 
     /**
@@ -407,6 +428,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
             List<LogEntryProto> entries, @Nullable TermIndex previous, long callId) {
         AppendEntriesRequestProto request =
                 getLeaderState().newAppendEntriesRequestProto(getFollower(), entries, previous, callId);
+        template.onBuilt(request, System.nanoTime());
         return request.getInitializing() && isMember()
                 ? request.toBuilder().setInitializing(false).build()
                 : request;
@@ -452,7 +474,7 @@ final class PipelinedLogAppender extends LogAppenderBase {
         }
         commitNotifier.onSent(Math.min(request.getLeaderCommit(), CommitBound.of(request)));
         getFollower().updateLastRpcSendTime(entries == 0);
-        rpc.appendEntriesAsync(request).whenComplete((reply, failure) -> {
+        rpc.append(node, request).whenComplete((reply, failure) -> {
             completions.add(new Completed(sent, reply, failure));
             drain();
         });

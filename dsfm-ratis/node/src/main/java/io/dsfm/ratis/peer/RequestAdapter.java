@@ -2,6 +2,7 @@ package io.dsfm.ratis.peer;
 
 import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -57,6 +58,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private final Consumer<String> linkUps;
     private final SnapshotReceiver snapshotReceiver;
     private final DurableReplies durableReplies;
+    private final ReplyBatcher replies;
     private final ExecutorService votes = Executors.newCachedThreadPool(Daemons.named("peer-votes"));
     /** Single-threaded to keep snapshot chunks in order. */
     private final ExecutorService snapshots = Executors.newSingleThreadExecutor(Daemons.named("peer-snapshots"));
@@ -81,11 +83,18 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         this.time = wiring.time();
         this.linkUps = linkUps;
         this.durableReplies = new DurableReplies(timer);
+        this.replies = new ReplyBatcher(wiring.network()::replyTogether);
         this.snapshotReceiver = new SnapshotReceiver(this::installChunk, wiring.snapshots());
     }
 
     @Override
     public CompletableFuture<byte[]> onAsk(String from, PeerMessage message, byte[] body) {
+        return onAsk(from, message, ByteBuffer.wrap(body));
+    }
+
+    /** Parsing copies each entry's data into an array of its own, so the log never retains {@code body}. */
+    @Override
+    public CompletableFuture<byte[]> onAsk(String from, PeerMessage message, ByteBuffer body) {
         try {
             return switch (message) {
                 case APPEND_ENTRIES -> appendInOrder(from, AppendEntriesRequestProto.parseFrom(body));
@@ -109,10 +118,13 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 // Only the leader serves queries, so no node needs a read index. Answering would block this thread.
                 case READ_INDEX -> CompletableFuture.failedFuture(new PeerException("unsupported request: " + message));
                 // An empty request only probes the link.
-                case PROGRESS ->
-                    body.length == 0
+                case PROGRESS -> {
+                    byte[] request = new byte[body.remaining()];
+                    body.get(request);
+                    yield request.length == 0
                             ? CompletableFuture.failedFuture(new PeerException("not a request: " + message))
-                            : listener.onRequest(from, body);
+                            : listener.onRequest(from, request);
+                }
             };
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(
@@ -222,10 +234,13 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             CompletableFuture<AppendEntriesReplyProto> answer = isTruncating
                     ? durableReplies.whileTruncating(() -> server.appendEntriesAsync(CommitBound.apply(request)))
                     : server.appendEntriesAsync(CommitBound.apply(request));
-            CompletableFuture<byte[]> reply = answer.thenCompose(given -> durableReplies.onReply(log, given))
-                    .thenApply(MessageLite::toByteArray);
+            CompletableFuture<AppendEntriesReplyProto> durable = answer.thenCompose(
+                            given -> durableReplies.onReply(log, given))
+                    .whenComplete((given, failure) -> unwritten.addAndGet(-entries));
             isAppended = true;
-            reply.whenComplete((bytes, failure) -> unwritten.addAndGet(-entries));
+            CompletableFuture<byte[]> reply = entries == 0
+                    ? durable.thenApply(MessageLite::toByteArray)
+                    : replies.add(from, request.getEntries(entries - 1).getIndex(), log::getFlushIndex, durable);
             // The entries are now in the log, though perhaps not flushed.
             listener.onEntriesFrom(from, request.getLeaderTerm());
             return reply;

@@ -7,7 +7,8 @@ import java.util.concurrent.TimeUnit;
  * Paces replication to one follower according to a {@link ReplicationDelay}. If it is too early to send, schedules a
  * call of {@code onDue}.
  *
- * <p>Threading: one thread at a time; the timer thread calls {@code onDue}.
+ * <p>Threading: one thread at a time; the timer, normally the link's event loop, calls {@code onDue}. At most one call is
+ * scheduled at a time and none is cancelled, so an entry costs no timer operation.
  */
 final class SendPacer {
 

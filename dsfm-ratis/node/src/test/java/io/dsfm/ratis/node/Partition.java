@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -247,6 +248,24 @@ final class Partition {
                 if (!separates(self, node)) {
                     network.tell(node, message, body);
                 }
+            }
+
+            @Override
+            public void tellBack(String node, PeerMessage message, byte[] body) {
+                throwInjected(self, message);
+                if (!separates(self, node)) {
+                    network.tellBack(node, message, body);
+                }
+            }
+
+            @Override
+            public void replyTogether(String node, Runnable replies) {
+                network.replyTogether(node, replies);
+            }
+
+            @Override
+            public Optional<ScheduledExecutorService> eventLoop(String node) {
+                return network.eventLoop(node);
             }
 
             @Override

@@ -172,6 +172,7 @@ final class AppenderFixture implements AutoCloseable {
     }
 
     private LogEntryProto entry(long index) throws RaftLogIOException {
+        whileBuilding.run();
         if (unreadable.contains(index)) {
             throw new RaftLogIOException("cannot be read: index=" + index);
         }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +22,13 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,7 @@ final class RequestAdapterTest {
     /** The newest entry on the disk. */
     private volatile long flushIndex;
 
+    private volatile AppendEntriesRequestProto lastRequest = AppendEntriesRequestProto.getDefaultInstance();
     private volatile long logEnd;
     private volatile long logTerm;
 
@@ -285,6 +289,27 @@ final class RequestAdapterTest {
                 .withMessageContaining("unsupported request: READ_INDEX");
     }
 
+    @Test
+    void entriesOutliveTheNetworksBuffer() throws Exception {
+        follow();
+        AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder().setRaftGroupId(GROUP))
+                .addEntries(LogEntryProto.newBuilder()
+                        .setStateMachineLogEntry(
+                                StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFromUtf8("inputs"))))
+                .build();
+        int sizeBytes = request.getSerializedSize();
+        for (ByteBuffer frame : List.of(ByteBuffer.allocateDirect(sizeBytes), ByteBuffer.allocate(sizeBytes))) {
+            new ProtobufBody(request).writeTo(frame.duplicate());
+
+            assertThat(adapter.onAsk("leader", PeerMessage.APPEND_ENTRIES, frame))
+                    .isCompleted();
+            frame.clear().put(new byte[sizeBytes]);
+
+            assertThat(lastRequest).isEqualTo(request);
+        }
+    }
+
     private CompletableFuture<byte[]> append(long callId) {
         return append(callId, 0);
     }
@@ -334,6 +359,7 @@ final class RequestAdapterTest {
         }
         appended.add(request.getServerRequest().getCallId());
         appending.add(Thread.currentThread());
+        lastRequest = request;
         return written;
     }
 }

@@ -3,11 +3,11 @@ package io.dsfm.ratis.peer;
 import java.lang.reflect.Proxy;
 
 /** Wiring without a snapshot listener or a clock. */
-final class TestWiring {
+public final class TestWiring {
 
     private TestWiring() {}
 
-    static PeerWiring of(
+    public static PeerWiring of(
             PeerNetwork network,
             ElectionGuard guard,
             LeaderLease lease,

@@ -89,7 +89,12 @@ final class ProgressSender {
         boolean cannotLead = recovery.isRecovering() || kind == Kind.EXECUTED && execution.isRestoring();
         ProgressMessage message = new ProgressMessage(kind, term, entry, recovery.watermark(), requestId, cannotLead);
         MembershipVersion version = kind == Kind.LOG ? members.version() : null;
-        send(node, MembershipVersion.appendTo(message.encode(), version));
+        byte[] body = MembershipVersion.appendTo(message.encode(), version);
+        if (kind == Kind.EXECUTED) {
+            network.tellBack(node, PeerMessage.PROGRESS, body); // on the connection that brought the entries
+        } else {
+            send(node, body);
+        }
     }
 
     void send(String node, byte[] message) {

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Set;
@@ -93,15 +94,14 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         int kind = frame.readUnsignedByte();
         int code = frame.readUnsignedByte();
         long correlationId = frame.readLong();
-        byte[] body = Frame.readBody(frame);
         String node = from;
         if (node == null) {
-            welcome(context.channel(), kind, body);
+            welcome(context.channel(), kind, Frame.readBody(frame));
             return;
         }
         switch (kind) {
-            case Frame.ASK -> answer(node, PeerMessage.of(code), correlationId, body);
-            case Frame.TELL -> receiver.onTell(node, PeerMessage.of(code), body);
+            case Frame.ASK -> answer(node, PeerMessage.of(code), correlationId, frame.nioBuffer());
+            case Frame.TELL -> receiver.onTell(node, PeerMessage.of(code), Frame.readBody(frame));
             default -> throw new IOException("unexpected frame from a node: kind=" + kind + ", node=" + node);
         }
     }
@@ -146,11 +146,16 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         queue().send(Frame.TELL, message.code(), 0, body);
     }
 
+    /** Runs {@code replies} and sends what it completes in one write. Valid only after the handshake. */
+    void replyTogether(Runnable replies) {
+        queue().sendTogether(replies);
+    }
+
     private SendQueue queue() {
         return Objects.requireNonNull(out, "handshake not complete");
     }
 
-    private void answer(String node, PeerMessage message, long correlationId, byte[] body) {
+    private void answer(String node, PeerMessage message, long correlationId, ByteBuffer body) {
         SendQueue back = queue();
         receiver.onAsk(node, message, body).whenComplete((reply, failure) -> {
             if (failure == null) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peer.socket;
 
+import io.dsfm.ratis.peer.PeerBody;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
@@ -17,7 +18,7 @@ final class Frame {
     static final int WELCOME = 2;
 
     static final int ASK = 3;
-    /** A one-way message. The accepting node may also send it if its own outbound link is down. */
+    /** A one-way message. The accepting node may also send it, if the hello declared support for membership changes. */
     static final int TELL = 4;
     /** The reply to the {@link #ASK} with the same correlation id. */
     static final int REPLY = 5;
@@ -41,13 +42,28 @@ final class Frame {
     private Frame() {}
 
     static ByteBuf encode(ByteBufAllocator allocator, int kind, int message, long correlationId, byte[] body) {
-        ByteBuf frame = allocator.ioBuffer(4 + HEADER_BYTES + body.length);
-        frame.writeInt(HEADER_BYTES + body.length);
-        frame.writeByte(kind);
-        frame.writeByte(message);
-        frame.writeLong(correlationId);
-        frame.writeBytes(body);
-        return frame;
+        return begin(allocator, kind, message, correlationId, body.length).writeBytes(body);
+    }
+
+    static ByteBuf encode(ByteBufAllocator allocator, int kind, int message, long correlationId, PeerBody body) {
+        int sizeBytes = body.sizeBytes();
+        ByteBuf frame = begin(allocator, kind, message, correlationId, sizeBytes);
+        try {
+            body.writeTo(frame.nioBuffer(frame.writerIndex(), sizeBytes));
+        } catch (RuntimeException e) {
+            frame.release();
+            throw e;
+        }
+        return frame.writerIndex(frame.writerIndex() + sizeBytes);
+    }
+
+    private static ByteBuf begin(ByteBufAllocator allocator, int kind, int message, long correlationId, int bodyBytes) {
+        return allocator
+                .ioBuffer(4 + HEADER_BYTES + bodyBytes)
+                .writeInt(HEADER_BYTES + bodyBytes)
+                .writeByte(kind)
+                .writeByte(message)
+                .writeLong(correlationId);
     }
 
     static void send(Channel channel, int kind, int message, long correlationId, byte[] body) {

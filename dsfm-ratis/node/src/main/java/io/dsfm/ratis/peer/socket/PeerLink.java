@@ -3,6 +3,7 @@ package io.dsfm.ratis.peer.socket;
 import static io.netty.util.NetUtil.toSocketAddressString;
 
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.peer.PeerBody;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerReceiver;
@@ -54,7 +55,7 @@ final class PeerLink {
     /** After this much idle time, the link is probed with a request that every node rejects immediately. */
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final byte[] NOTHING = {};
+    private static final PeerBody NOTHING = PeerBody.of(new byte[0]);
 
     private final String node;
     /** Evaluated for each connection, because its content may change. */
@@ -144,7 +145,11 @@ final class PeerLink {
         return refusal;
     }
 
-    CompletableFuture<byte[]> ask(PeerMessage message, byte[] body) {
+    EventLoop eventLoop() {
+        return eventLoop;
+    }
+
+    CompletableFuture<byte[]> ask(PeerMessage message, PeerBody body) {
         SendQueue up = out;
         if (up == null) {
             return CompletableFuture.failedFuture(PeerException.withoutLink("not connected: node=" + node));
@@ -328,8 +333,10 @@ final class PeerLink {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf frame) {
-            requests.onHeard();
             int kind = frame.readUnsignedByte();
+            if (kind != Frame.TELL) { // a one-way message does not show that this node's requests arrive
+                requests.onHeard();
+            }
             int code = frame.readUnsignedByte();
             long correlationId = frame.readLong();
             byte[] body = Frame.readBody(frame);

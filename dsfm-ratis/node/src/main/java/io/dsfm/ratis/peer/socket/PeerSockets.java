@@ -2,6 +2,7 @@ package io.dsfm.ratis.peer.socket;
 
 import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.peer.PeerBody;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -254,6 +256,11 @@ public final class PeerSockets implements PeerNetwork {
 
     @Override
     public CompletableFuture<byte[]> ask(String node, PeerMessage message, byte[] body) {
+        return ask(node, message, PeerBody.of(body));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> ask(String node, PeerMessage message, PeerBody body) {
         PeerLink link = links.get(node);
         return link == null
                 ? CompletableFuture.failedFuture(
@@ -273,6 +280,31 @@ public final class PeerSockets implements PeerNetwork {
         if (back != null) {
             back.tell(message, body);
         }
+    }
+
+    @Override
+    public void tellBack(String node, PeerMessage message, byte[] body) {
+        AcceptedPeer back = connected.get(node);
+        if (back == null) {
+            tell(node, message, body);
+        } else {
+            back.tell(message, body);
+        }
+    }
+
+    @Override
+    public void replyTogether(String node, Runnable replies) {
+        AcceptedPeer back = connected.get(node);
+        if (back == null) {
+            replies.run();
+        } else {
+            back.replyTogether(replies);
+        }
+    }
+
+    @Override
+    public Optional<ScheduledExecutorService> eventLoop(String node) {
+        return Optional.ofNullable(links.get(node)).map(PeerLink::eventLoop);
     }
 
     @Override

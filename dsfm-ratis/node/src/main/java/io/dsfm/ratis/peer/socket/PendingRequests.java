@@ -22,7 +22,7 @@ final class PendingRequests {
     private final long timeoutNanos;
     private final AtomicLong ids = new AtomicLong();
     private final Map<Long, Request> pending = new ConcurrentHashMap<>();
-    /** When the last frame from the node arrived. */
+    /** When the last reply or keep-alive from the node arrived. */
     private volatile long heardNanos = System.nanoTime();
 
     /** A request and the connection on which it was sent. */
@@ -48,12 +48,12 @@ final class PendingRequests {
         return request;
     }
 
-    /** A frame arrived from the node. */
+    /** A reply or keep-alive arrived from the node. */
     void onHeard() {
         heardNanos = System.nanoTime();
     }
 
-    /** The time since the last frame. */
+    /** The time since the last reply or keep-alive. */
     long idleNanos() {
         return System.nanoTime() - heardNanos;
     }
@@ -80,7 +80,7 @@ final class PendingRequests {
     }
 
     /**
-     * Checks for timeouts, and returns the connection on which the node is unresponsive, or null. While frames keep
+     * Checks for timeouts, and returns the connection on which the node is unresponsive, or null. While replies keep
      * arriving, only fast requests time out; appends and snapshot chunks may still be in transit or in progress.
      */
     @Nullable

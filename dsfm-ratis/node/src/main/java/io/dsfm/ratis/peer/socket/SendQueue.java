@@ -1,11 +1,13 @@
 package io.dsfm.ratis.peer.socket;
 
+import io.dsfm.ratis.peer.PeerBody;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Keeps one connection's outbound frames in order. In Netty, a write from the event loop overtakes writes queued by
@@ -21,6 +23,8 @@ final class SendQueue {
     private final Queue<ByteBuf> frames = new ConcurrentLinkedQueue<>();
     /** Whether a write task is queued on the event loop. */
     private final AtomicBoolean isScheduled = new AtomicBoolean();
+    /** Calls of {@link #sendTogether} in progress. */
+    private final AtomicInteger holds = new AtomicInteger();
 
     SendQueue(Channel channel) {
         this.channel = channel;
@@ -31,7 +35,32 @@ final class SendQueue {
     }
 
     void send(int kind, int message, long correlationId, byte[] body) {
-        frames.add(Frame.encode(channel.alloc(), kind, message, correlationId, body));
+        send(Frame.encode(channel.alloc(), kind, message, correlationId, body));
+    }
+
+    void send(int kind, int message, long correlationId, PeerBody body) {
+        send(Frame.encode(channel.alloc(), kind, message, correlationId, body));
+    }
+
+    /** Runs {@code sends} and starts no write until it returns, so that its frames can share one. */
+    void sendTogether(Runnable sends) {
+        holds.incrementAndGet();
+        try {
+            sends.run();
+        } finally {
+            holds.decrementAndGet();
+            startWrite();
+        }
+    }
+
+    private void send(ByteBuf frame) {
+        frames.add(frame);
+        if (holds.get() == 0) { // read after adding, so that a hold that is ending writes this frame
+            startWrite();
+        }
+    }
+
+    private void startWrite() {
         if (channel.eventLoop().inEventLoop()) {
             write();
         } else if (!isScheduled.getAndSet(true)) {

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peer.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.peer.Introduction;
@@ -14,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -251,6 +253,84 @@ final class PeerSocketsTest {
             assertThat(events.next()).isEqualTo("told by n1");
             assertThat(moved.isConnected("n1")).isTrue();
         }
+    }
+
+    @Test
+    void aResponseUsesTheConnectionFromANodeThatAcceptsIt() throws Exception {
+        Events events = new Events();
+        try (ServerSocket other = new ServerSocket(ports.get(1), 10, InetAddress.getLoopbackAddress());
+                PeerSockets first = start("n1", 0, "n2", 1, events);
+                Socket outbound = other.accept()) {
+            outbound.getOutputStream().write(frame(Frame.WELCOME, new byte[0]));
+            assertThat(events.next()).isEqualTo("up n2");
+            assertThat(nextKind(outbound)).isEqualTo(Frame.HELLO);
+            Hello earlier = new Hello("g", "n2", "n1", "same");
+
+            try (Socket inbound = call(earlier)) {
+                first.tellBack("n2", PeerMessage.PROGRESS, new byte[] {7});
+                assertThat(nextKind(outbound)).isEqualTo(Frame.TELL);
+                assertThat(inbound.getInputStream().available()).isZero();
+            }
+            try (Socket inbound = call(HelloCheck.hello(earlier, Introduction.UNKNOWN))) {
+                first.tellBack("n2", PeerMessage.PROGRESS, new byte[] {7});
+                assertThat(nextKind(inbound)).isEqualTo(Frame.TELL);
+            }
+        }
+    }
+
+    /** Only the direction towards the node is broken. */
+    @Test
+    void oneWayMessagesDoNotKeepALinkWithUnansweredRequestsUp() throws Exception {
+        Events events = new Events();
+        try (ServerSocket deaf = new ServerSocket(ports.get(1), 10, InetAddress.getLoopbackAddress());
+                PeerSockets first = start("n1", 0, "n2", 1, events);
+                Socket link = deaf.accept()) {
+            link.getOutputStream().write(frame(Frame.WELCOME, new byte[0]));
+            assertThat(events.next()).isEqualTo("up n2");
+            CompletableFuture<byte[]> answer = first.ask("n2", MESSAGE, new byte[] {7});
+
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+            try {
+                while (!answer.isDone() && System.nanoTime() - deadlineNanos < 0) {
+                    link.getOutputStream().write(frame(Frame.TELL, new byte[] {7}));
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
+                }
+            } catch (SocketException e) {
+                // the node has closed the link, and is about to fail the request
+            }
+
+            assertThat(System.nanoTime() - deadlineNanos).isNegative();
+            assertThatThrownBy(answer::join).hasMessageContaining("connection lost");
+        }
+    }
+
+    /** Connects to the first node and completes the handshake. */
+    private Socket call(Hello hello) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), ports.get(0));
+        socket.getOutputStream().write(frame(Frame.HELLO, hello.encode()));
+        assertThat(nextKind(socket)).isEqualTo(Frame.WELCOME);
+        return socket;
+    }
+
+    private static byte[] frame(int kind, byte[] body) {
+        return ByteBuffer.allocate(14 + body.length)
+                .putInt(10 + body.length)
+                .put((byte) kind)
+                .put((byte) PeerMessage.PROGRESS.code())
+                .putLong(0)
+                .put(body)
+                .array();
+    }
+
+    /** The kind of the next frame that is not a probe. */
+    private static int nextKind(Socket socket) throws IOException {
+        socket.setSoTimeout(30_000);
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        byte[] frame;
+        do {
+            frame = in.readNBytes(in.readInt());
+        } while (frame[0] == Frame.ASK);
+        return frame[0];
     }
 
     private PeerSockets start(String node, int port, String other, int otherPort, Events events) throws IOException {

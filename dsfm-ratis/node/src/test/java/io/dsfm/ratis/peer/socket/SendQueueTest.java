@@ -8,14 +8,17 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -89,6 +92,30 @@ final class SendQueueTest {
         assertThat(all.stream().filter(number -> number <= each)).isSorted();
         assertThat(all.stream().filter(number -> number > each)).isSorted();
         assertThat(all).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void framesThatAreSentTogetherShareOneFlush() {
+        AtomicInteger flushes = new AtomicInteger();
+        EmbeddedChannel counted = new EmbeddedChannel(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext context) {
+                flushes.incrementAndGet();
+                context.flush();
+            }
+        });
+        SendQueue replies = new SendQueue(counted);
+
+        replies.sendTogether(() -> {
+            replies.send(Frame.REPLY, 0, 1, BODY);
+            replies.send(Frame.REPLY, 0, 2, BODY);
+        });
+
+        assertThat(flushes).hasValue(1);
+        assertThat(counted.outboundMessages()).hasSize(2);
+        replies.send(Frame.REPLY, 0, 3, BODY);
+        assertThat(flushes).hasValue(2);
+        counted.finishAndReleaseAll();
     }
 
     private void sendAll(int first, int count) {
