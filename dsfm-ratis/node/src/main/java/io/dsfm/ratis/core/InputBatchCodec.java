@@ -1,6 +1,7 @@
 package io.dsfm.ratis.core;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a batch of inputs as a log entry. {@link InputReader} reads it.
@@ -45,13 +46,22 @@ public final class InputBatchCodec {
 
     /** Returns the encoded size of an input. */
     public static int sizeBytes(Input input) {
-        return (input.owner().isNone() ? 0 : OWNER_BYTES) + bodyBytes(input);
+        return input instanceof Input.Submit submit
+                ? submitBytes(submit.owner(), submit.key(), submit.length())
+                : senderBytes(input.owner(), null) + bodyBytes(input);
+    }
+
+    /** Returns the encoded size of a submitted input with a payload of {@code length} bytes. */
+    public static int submitBytes(Owner owner, @Nullable RequestKey key, int length) {
+        return senderBytes(owner, key) + SUBMIT_BYTES + length;
+    }
+
+    private static int senderBytes(Owner owner, @Nullable RequestKey key) {
+        return (key == null ? 0 : KEY_BYTES) + (owner.isNone() ? 0 : OWNER_BYTES);
     }
 
     private static int bodyBytes(Input input) {
-        if (input instanceof Input.Submit submit) {
-            return (submit.key() == null ? 0 : KEY_BYTES) + SUBMIT_BYTES + submit.length();
-        } else if (input instanceof Input.FireTimers) {
+        if (input instanceof Input.FireTimers) {
             return 5;
         } else if (input instanceof Input.ChangeSettings || input instanceof Input.ChangeKeyLimits) {
             return 25;
@@ -68,24 +78,29 @@ public final class InputBatchCodec {
 
     /** Appends an input. For a submitted input, the remaining bytes of {@code bytes} are the payload. */
     public static void write(ByteBuffer out, Input input, ByteBuffer bytes) {
-        RequestKey key = input instanceof Input.Submit submit ? submit.key() : null;
-        if (key != null) {
-            out.put(KEY).putLong(key.high()).putLong(key.low());
+        if (input instanceof Input.Submit submit && bytes.remaining() != submit.length()) {
+            throw new IllegalArgumentException("input length does not match its payload: length=" + submit.length()
+                    + ", bytes=" + bytes.remaining());
         }
-        Owner owner = input.owner();
-        if (!owner.isNone()) {
-            out.put(OWNER).putLong(owner.high()).putLong(owner.low());
-        }
-        if (input instanceof Input.Submit submit) {
-            if (bytes.remaining() != submit.length()) {
-                throw new IllegalArgumentException("input length does not match its payload: length=" + submit.length()
-                        + ", bytes=" + bytes.remaining());
-            }
-            out.put(SUBMIT).putLong(submit.clientId()).putLong(submit.sessionId());
-            out.putLong(submit.requestNumber()).putLong(submit.acknowledgedThrough());
-            out.put((byte) ((submit.skip() ? SKIP : 0) | code(submit.level()) << LEVEL_SHIFT))
-                    .putInt(submit.length());
+        write(out, input);
+        if (input instanceof Input.Submit) {
             out.put(bytes);
+        }
+    }
+
+    /** Appends an input, except for the payload of a submitted one. */
+    public static void write(ByteBuffer out, Input input) {
+        writeSender(out, input.owner(), input instanceof Input.Submit submit ? submit.key() : null);
+        if (input instanceof Input.Submit submit) {
+            writeSubmit(
+                    out,
+                    submit.clientId(),
+                    submit.sessionId(),
+                    submit.requestNumber(),
+                    submit.acknowledgedThrough(),
+                    submit.skip(),
+                    submit.level(),
+                    submit.length());
         } else if (input instanceof Input.OpenSession open) {
             out.put(OPEN_SESSION).putLong(open.clientId()).putLong(open.correlationId());
         } else if (input instanceof Input.KeepAlive keepAlive) {
@@ -113,6 +128,31 @@ public final class InputBatchCodec {
             // Older versions decode this, too, as a keep-alive for an unknown session.
             out.put(KEEP_ALIVE).putLong(NO_CLIENT).putLong(running.version());
         }
+    }
+
+    /** Appends what precedes an input: its idempotency key and its owner, if it has them. */
+    public static void writeSender(ByteBuffer out, Owner owner, @Nullable RequestKey key) {
+        if (key != null) {
+            out.put(KEY).putLong(key.high()).putLong(key.low());
+        }
+        if (!owner.isNone()) {
+            out.put(OWNER).putLong(owner.high()).putLong(owner.low());
+        }
+    }
+
+    /** Appends the fields of an {@link Input.Submit} after {@link #writeSender}. The payload must follow. */
+    public static void writeSubmit(
+            ByteBuffer out,
+            long clientId,
+            long sessionId,
+            long requestNumber,
+            long acknowledgedThrough,
+            boolean skip,
+            ReleaseLevel level,
+            int length) {
+        out.put(SUBMIT).putLong(clientId).putLong(sessionId);
+        out.putLong(requestNumber).putLong(acknowledgedThrough);
+        out.put((byte) ((skip ? SKIP : 0) | code(level) << LEVEL_SHIFT)).putInt(length);
     }
 
     /**

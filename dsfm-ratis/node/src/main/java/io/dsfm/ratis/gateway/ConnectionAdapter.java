@@ -9,12 +9,12 @@ import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Pong;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
-import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.wire.ConnectFailure;
 import io.dsfm.ratis.wire.FrameDecoder;
 import io.dsfm.ratis.wire.ProtocolRange;
 import io.dsfm.ratis.wire.WireProtocol;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -44,6 +44,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     private final RequestAdapter requests;
     private final Subscriptions subscriptions;
     private final AccessGuard guard;
+    private final SubmitReader submits = new SubmitReader();
     private boolean handshakeDone;
     /** Whether the client has asked for a tunnel. This node then serves no requests on the connection. */
     private boolean isTunnelRequested;
@@ -59,7 +60,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
                 channel, gateway.limits().connectionBytes(), gateway.budget(), gateway.metrics(), gateway.warning());
         guard = new AccessGuard(gateway.denials());
         sink = new Connection(channel, publisher, gate, guard);
-        requests = new RequestAdapter(gateway, publisher, sink, gate);
+        requests = new RequestAdapter(gateway, publisher, sink, gate, channel.alloc());
         subscriptions = new Subscriptions(gateway, publisher, sink);
     }
 
@@ -111,8 +112,17 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         }
     }
 
-    private @Nullable Refusal checkKey(Submit request) {
-        String denied = guard.whyNotKeyOf(request.getKeyOwner());
+    /** Handles an ordinary batch of requests in place. Any other frame is left to {@link #channelRead0}. */
+    private boolean trySubmit(ByteBuf in, int offset, int length) {
+        if (publisher.isClosing() || !guard.maySubmit() || !submits.tryWrapFrame(in, offset, length)) {
+            return false;
+        }
+        requests.onSubmits(submits);
+        return true;
+    }
+
+    private @Nullable Refusal checkKey(SubmitReader request) {
+        String denied = guard.whyNotKeyOf(request.keyOwner());
         if (denied != null) {
             return SubmitGate.refusal(request, RefusalReason.INVALID, denied);
         }
@@ -177,6 +187,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
             if (!handshakeDone) {
                 guard.admit(gateway.callers().apply(channel));
                 handshakeDone = true;
+                decoder.shortcut(this::trySubmit);
             }
             decoder.limit(WireProtocol.clientFrameBytes(gateway.limits().inputBytes()));
             sendWelcome(welcome);

@@ -15,11 +15,9 @@ import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StopNotice;
-import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +37,15 @@ public interface NodeService {
     Leader leader();
 
     /**
-     * Submits one connection's requests to the log, in order. If one is refused, so are all later ones in the list. An
-     * accepted request ends in {@link OutcomeSink#onOutcome} on the client's attached sink or, if its fate is unknown,
-     * in {@link OutcomeSink#onLeaderChanged}.
+     * Submits one connection's requests to the log, in order. If one is refused, so are all later ones. An
+     * accepted request ends in an outcome on the client's attached sink or, if its fate is unknown, in
+     * {@link OutcomeSink#onLeaderChanged}.
      *
-     * @param requests already validated: positive ids, sizes within the limits
+     * @param requests already validated: positive ids, sizes within the limits. Valid only during the call
      * @param sink receives {@link OutcomeSink#onRefused} if an accepted request fails to enter the log
      * @return the number of accepted requests; {@link #refusal} explains the first refused one
      */
-    int submit(List<Submit> requests, OutcomeSink sink);
+    int submit(Requests requests, OutcomeSink sink);
 
     /** Returns why this leader must refuse every idempotency key, or null if it need not or is not the leader. */
     default @Nullable String whyNoKeys() {

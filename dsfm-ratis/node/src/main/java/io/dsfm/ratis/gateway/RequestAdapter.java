@@ -11,10 +11,8 @@ import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
-import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Transferred;
-import java.util.ArrayList;
-import java.util.List;
+import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -42,15 +40,21 @@ final class RequestAdapter {
     private final ConnectionPublisher publisher;
     private final Connection sink;
     private final SubmitGate gate;
-    private List<Submit> batch = new ArrayList<>();
+    private final Requests batch;
     private int inFlight;
 
-    RequestAdapter(GatewayContext gateway, ConnectionPublisher publisher, Connection sink, SubmitGate gate) {
+    RequestAdapter(
+            GatewayContext gateway,
+            ConnectionPublisher publisher,
+            Connection sink,
+            SubmitGate gate,
+            ByteBufAllocator allocator) {
         this.gateway = gateway;
         this.node = gateway.node();
         this.publisher = publisher;
         this.sink = sink;
         this.gate = gate;
+        this.batch = new Requests(allocator);
     }
 
     /** Whether any client may be attached to this connection's sink. */
@@ -61,7 +65,7 @@ final class RequestAdapter {
     /** Handles the frame, or returns false if it is not a request. */
     boolean onFrame(ClientFrame frame) {
         switch (frame.getKindCase()) {
-            case SUBMIT -> frame.getSubmit().getRequestsList().forEach(this::onSubmit);
+            case SUBMIT -> onSubmits(SubmitReader.of(frame.getSubmit()));
             case OPEN_SESSION -> onOpenSession(frame.getOpenSession());
             case KEEP_ALIVE -> onKeepAlive(frame.getKeepAlive());
             case QUERY -> onQuery(frame.getQuery());
@@ -161,20 +165,26 @@ final class RequestAdapter {
 
     /** Submits the buffered inputs to the node. */
     void onReadComplete() {
-        if (batch.isEmpty()) {
+        if (batch.size() == 0) {
             return;
         }
-        List<Submit> requests = batch;
-        batch = new ArrayList<>();
-        gateway.metrics().requests.mark(requests.size());
-        int taken = node.submit(requests, sink);
-        if (taken < requests.size()) {
-            gate.refuse(requests.subList(taken, requests.size()), node.refusal(), this::refuse);
+        try {
+            gateway.metrics().requests.mark(batch.size());
+            int taken = node.submit(batch, sink);
+            if (taken < batch.size()) {
+                SubmitReader refused = batch.rewind();
+                for (int i = 0; i < taken; i++) {
+                    refused.next();
+                }
+                gate.refuse(refused, node.refusal(), this::refuse);
+            }
+        } finally {
+            batch.clear();
         }
     }
 
     void onClosed() {
-        batch = new ArrayList<>();
+        batch.clear();
         if (hasClients()) {
             long[] clientIds = gate.clients();
             for (long clientId : clientIds) {
@@ -184,13 +194,20 @@ final class RequestAdapter {
         }
     }
 
-    private void onSubmit(Submit request) {
-        long clientId = request.getClientId();
+    /** Handles the reader's remaining requests. */
+    void onSubmits(SubmitReader request) {
+        while (request.next()) {
+            onSubmit(request);
+        }
+    }
+
+    private void onSubmit(SubmitReader request) {
+        long clientId = request.clientId();
         if (!gate.knows(clientId)) {
             Refusal refusal = addClient(clientId);
             if (refusal != null) {
                 refuse(refusal.toBuilder()
-                        .setRequestNumber(request.getRequestNumber())
+                        .setRequestNumber(request.requestNumber())
                         .build());
                 return;
             }

@@ -2,9 +2,7 @@ package io.dsfm.ratis.gateway;
 
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
-import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.wire.IdempotencyKeys;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -27,7 +25,7 @@ final class SubmitGate {
     private static final long NONE = 0;
 
     private final int inputBytes;
-    private final Function<Submit, @Nullable Refusal> keyCheck;
+    private final Function<SubmitReader, @Nullable Refusal> keyCheck;
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
     private static final class Client {
@@ -36,7 +34,7 @@ final class SubmitGate {
     }
 
     /** Creates the gate. {@code keyCheck} returns the refusal of a well-formed idempotency key, or null. */
-    SubmitGate(int inputBytes, Function<Submit, @Nullable Refusal> keyCheck) {
+    SubmitGate(int inputBytes, Function<SubmitReader, @Nullable Refusal> keyCheck) {
         this.keyCheck = keyCheck;
         this.inputBytes = inputBytes;
     }
@@ -66,13 +64,13 @@ final class SubmitGate {
 
     /** Returns the refusal for a registered client's request, or null if it may be submitted. */
     @Nullable
-    Refusal check(Submit request) {
-        Client client = clients.get(request.getClientId());
+    Refusal check(SubmitReader request) {
+        Client client = clients.get(request.clientId());
         if (client == null) {
-            throw new IllegalStateException("client not added: clientId=" + request.getClientId());
+            throw new IllegalStateException("client not added: clientId=" + request.clientId());
         }
-        long number = request.getRequestNumber();
-        if (client.refusedFrom <= request.getAcknowledgedThrough()) {
+        long number = request.requestNumber();
+        if (client.refusedFrom <= request.acknowledgedThrough()) {
             // An earlier transmission of the refused request succeeded, so the client will not resend it.
             client.refusedFrom = NONE;
         }
@@ -80,10 +78,8 @@ final class SubmitGate {
             return predecessorRefused(request);
         }
         Refusal refusal = invalid(request);
-        if (refusal == null
-                && !request.getSkip()
-                && !request.getIdempotencyKey().isEmpty()) {
-            String problem = IdempotencyKeys.problem(request.getIdempotencyKey(), request.getKeyOwner());
+        if (refusal == null && request.hasKey()) {
+            String problem = IdempotencyKeys.problem(request.idempotencyKey(), request.keyOwner());
             refusal = problem == null ? keyCheck.apply(request) : refusal(request, RefusalReason.INVALID, problem);
         }
         if (refusal != null) {
@@ -94,17 +90,17 @@ final class SubmitGate {
         return refusal;
     }
 
-    /** Responds to requests that the node refused. Each client's first request gets the node's reason. */
-    void refuse(List<Submit> refused, Refusal reason, Consumer<Refusal> answer) {
-        for (Submit request : refused) {
-            long number = request.getRequestNumber();
-            Client client = clients.get(request.getClientId());
+    /** Responds to the reader's remaining requests, which the node refused. Each client's first gets the node's reason. */
+    void refuse(SubmitReader request, Refusal reason, Consumer<Refusal> answer) {
+        while (request.next()) {
+            long number = request.requestNumber();
+            Client client = clients.get(request.clientId());
             if (client == null || (client.refusedFrom != NONE && number > client.refusedFrom)) {
                 answer.accept(predecessorRefused(request));
             } else {
                 client.refusedFrom = number;
                 answer.accept(reason.toBuilder()
-                        .setClientId(request.getClientId())
+                        .setClientId(request.clientId())
                         .setRequestNumber(number)
                         .setCorrelationId(0)
                         .build());
@@ -120,42 +116,42 @@ final class SubmitGate {
         }
     }
 
-    private @Nullable Refusal invalid(Submit request) {
-        int sizeBytes = request.getInput().size();
+    private @Nullable Refusal invalid(SubmitReader request) {
+        int sizeBytes = request.inputBytes();
         if (sizeBytes > inputBytes) {
             return refusal(
                     request,
                     RefusalReason.TOO_LARGE,
                     "input too long: sizeBytes=" + sizeBytes + ", accepted: up to " + inputBytes);
         }
-        if (request.getRequestNumber() <= 0 || request.getSessionId() <= 0) {
+        if (request.requestNumber() <= 0 || request.sessionId() <= 0) {
             return refusal(
                     request,
                     RefusalReason.INVALID,
-                    "invalid request: requestNumber=" + Long.toUnsignedString(request.getRequestNumber())
-                            + ", sessionId=" + Long.toUnsignedString(request.getSessionId()) + ", accepted: 1 to "
+                    "invalid request: requestNumber=" + Long.toUnsignedString(request.requestNumber())
+                            + ", sessionId=" + Long.toUnsignedString(request.sessionId()) + ", accepted: 1 to "
                             + Long.MAX_VALUE);
         }
-        long acknowledged = request.getAcknowledgedThrough();
-        if (acknowledged < 0 || acknowledged >= request.getRequestNumber()) {
+        long acknowledged = request.acknowledgedThrough();
+        if (acknowledged < 0 || acknowledged >= request.requestNumber()) {
             return refusal(
                     request,
                     RefusalReason.INVALID,
                     "request acknowledges a result that it cannot have received: acknowledgedThrough="
-                            + Long.toUnsignedString(acknowledged) + ", requestNumber=" + request.getRequestNumber());
+                            + Long.toUnsignedString(acknowledged) + ", requestNumber=" + request.requestNumber());
         }
         return null;
     }
 
-    private static Refusal predecessorRefused(Submit request) {
+    private static Refusal predecessorRefused(SubmitReader request) {
         return refusal(request, RefusalReason.PREDECESSOR_REFUSED, "");
     }
 
-    static Refusal refusal(Submit request, RefusalReason reason, String detail) {
+    static Refusal refusal(SubmitReader request, RefusalReason reason, String detail) {
         return Refusal.newBuilder()
                 .setReason(reason)
-                .setClientId(request.getClientId())
-                .setRequestNumber(request.getRequestNumber())
+                .setClientId(request.clientId())
+                .setRequestNumber(request.requestNumber())
                 .setDetail(detail)
                 .build();
     }

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node;
 
-import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
@@ -9,16 +8,16 @@ import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.gateway.NodeService;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.RefusedException;
+import io.dsfm.ratis.gateway.Requests;
 import io.dsfm.ratis.gateway.StreamSink;
+import io.dsfm.ratis.gateway.SubmitReader;
 import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.input.InputPath;
-import io.dsfm.ratis.node.input.PendingInput;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
@@ -43,12 +42,10 @@ import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
-import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.wire.WireProtocol;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -132,20 +129,27 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public int submit(List<Submit> requests, OutcomeSink sink) {
+    public int submit(Requests requests, OutcomeSink sink) {
         if (!leadership.acceptsRequests()) {
             return 0;
         }
-        Owner sender = sender(sink);
-        int taken = 0;
-        while (taken < requests.size()
-                && leadership.accepts(level(requests.get(taken)))
-                && (!hasKey(requests.get(taken)) || keySupport.isSupported())
-                && inputPath.offer(pending(requests.get(taken), sender, sink))) {
-            taken++;
-        }
+        int taken = inputPath.offer(requests, acceptable(requests), sender(sink), sink);
         inputPath.drain();
         return taken;
+    }
+
+    /** Returns the number of requests before the first that this leader cannot serve at the moment. */
+    private int acceptable(Requests requests) {
+        boolean acceptsKeys = !requests.hasKeys() || keySupport.isSupported();
+        if (acceptsKeys && leadership.accepts(ReleaseLevel.LOCAL)) { // then it accepts every level
+            return requests.size();
+        }
+        int count = 0;
+        SubmitReader request = requests.rewind();
+        while (request.next() && leadership.accepts(InputPath.level(request)) && (acceptsKeys || !request.hasKey())) {
+            count++;
+        }
+        return count;
     }
 
     @Override
@@ -153,48 +157,10 @@ final class NodeBackend implements NodeService {
         return log.isLeaderReady() ? keySupport.refusal() : null;
     }
 
-    private static boolean hasKey(Submit request) {
-        return !request.getSkip() && !request.getIdempotencyKey().isEmpty();
-    }
-
-    private static @Nullable RequestKey key(Submit request, OutcomeSink sink) {
-        if (!hasKey(request)) {
-            return null;
-        }
-        String owner = request.getKeyOwner().isEmpty() ? sink.keyOwner() : request.getKeyOwner();
-        return RequestKey.of(owner, request.getIdempotencyKey());
-    }
-
     /** The connection's sender as recorded in the log; omitted until every member can read it. */
     private Owner sender(OutcomeSink sink) {
         Owner sender = owners.of(sink.clientName());
         return sender.isNone() || compatibility.supportsOwners() ? sender : Owner.NONE;
-    }
-
-    private static PendingInput pending(Submit request, Owner sender, OutcomeSink sink) {
-        ByteString input = request.getInput();
-        return new PendingInput(
-                new Input.Submit(
-                        request.getClientId(),
-                        request.getSessionId(),
-                        request.getRequestNumber(),
-                        request.getAcknowledgedThrough(),
-                        request.getSkip(),
-                        0,
-                        input.size(),
-                        level(request),
-                        sender,
-                        key(request, sink)),
-                input,
-                sink);
-    }
-
-    private static ReleaseLevel level(Submit request) {
-        return switch (request.getRelease()) {
-            case COMMITTED -> ReleaseLevel.COMMITTED;
-            case COVERED -> ReleaseLevel.COVERED;
-            default -> ReleaseLevel.LOCAL; // the loosest level, so that the group's level applies
-        };
     }
 
     @Override
@@ -209,7 +175,7 @@ final class NodeBackend implements NodeService {
         }
         attach(request.getClientId(), sink);
         Input.OpenSession open = new Input.OpenSession(request.getClientId(), request.getCorrelationId(), sender(sink));
-        if (!inputPath.offer(new PendingInput(open, ByteString.EMPTY, sink))) {
+        if (!inputPath.offer(open, sink)) {
             return refusal();
         }
         inputPath.signal();
@@ -241,7 +207,7 @@ final class NodeBackend implements NodeService {
 
     private void offer(Input input) {
         if (log.isLeaderReady()) {
-            inputPath.offer(PendingInput.own(input));
+            inputPath.offer(input, null);
             inputPath.signal();
         }
     }

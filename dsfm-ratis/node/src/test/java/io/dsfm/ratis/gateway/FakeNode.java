@@ -212,7 +212,8 @@ public final class FakeNode implements NodeService, AutoCloseable {
     }
 
     @Override
-    public int submit(List<Submit> requests, OutcomeSink sink) {
+    public int submit(Requests encoded, OutcomeSink sink) {
+        List<Submit> requests = Submits.messages(encoded.rewind());
         submitCalls.incrementAndGet();
         if (!leads()) {
             return 0;
@@ -240,7 +241,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
             }
             if (fate == Fate.REFUSED_LATER) {
                 if (sink != null) {
-                    sink.onRefused(SubmitGate.refusal(request, RefusalReason.BUSY, "refused later"));
+                    sink.onRefused(SubmitGate.refusal(Submits.at(request), RefusalReason.BUSY, "refused later"));
                 }
                 continue;
             }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.Submit;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,21 +28,21 @@ class SubmitGateTest {
     @Test
     void refusesWhatFollowsARefusedNumberUntilThatComesAgain() {
         List<Refusal> answers = new ArrayList<>();
-        gate.refuse(List.of(submit(1, 5), submit(1, 6)), BUSY, answers::add);
+        gate.refuse(Submits.reader(submit(1, 5), submit(1, 6)), BUSY, answers::add);
         assertThat(answers)
                 .extracting(Refusal::getReason)
                 .containsExactly(RefusalReason.BUSY, RefusalReason.PREDECESSOR_REFUSED);
 
         assertThat(reason(submit(1, 7))).isEqualTo(RefusalReason.PREDECESSOR_REFUSED);
-        assertThat(gate.check(submit(1, 5))).isNull();
-        assertThat(gate.check(submit(1, 6))).isNull();
+        assertThat(check(submit(1, 5))).isNull();
+        assertThat(check(submit(1, 6))).isNull();
     }
 
     @Test
     void tellsEachClientTheReasonForItsFirstRefusedRequest() {
         List<Refusal> answers = new ArrayList<>();
 
-        gate.refuse(List.of(submit(1, 5), submit(2, 9), submit(1, 6), submit(2, 10)), BUSY, answers::add);
+        gate.refuse(Submits.reader(submit(1, 5), submit(2, 9), submit(1, 6), submit(2, 10)), BUSY, answers::add);
 
         assertThat(answers)
                 .extracting(Refusal::getReason)
@@ -58,15 +59,15 @@ class SubmitGateTest {
         gate.onRefused(1, 5);
 
         assertThat(reason(submit(1, 6))).isEqualTo(RefusalReason.PREDECESSOR_REFUSED);
-        assertThat(gate.check(submit(2, 6))).isNull();
-        assertThat(gate.check(submit(1, 4))).isNull();
+        assertThat(check(submit(2, 6))).isNull();
+        assertThat(check(submit(1, 4))).isNull();
     }
 
     @Test
     void goesOnWhenTheRefusedNumberWasAnsweredAllTheSame() {
         gate.onRefused(1, 5);
 
-        assertThat(gate.check(submit(1, 6).toBuilder().setAcknowledgedThrough(5).build()))
+        assertThat(check(submit(1, 6).toBuilder().setAcknowledgedThrough(5).build()))
                 .isNull();
     }
 
@@ -76,10 +77,10 @@ class SubmitGateTest {
                 .setInput(ByteString.copyFrom(new byte[11]))
                 .build();
 
-        assertThat(gate.check(tooLong).getDetail()).isEqualTo("input too long: sizeBytes=11, accepted: up to 10");
+        assertThat(check(tooLong).getDetail()).isEqualTo("input too long: sizeBytes=11, accepted: up to 10");
         assertThat(reason(submit(1, 6))).isEqualTo(RefusalReason.PREDECESSOR_REFUSED);
-        assertThat(gate.check(submit(1, 5).toBuilder().setSkip(true).build())).isNull();
-        assertThat(gate.check(submit(1, 6))).isNull();
+        assertThat(check(submit(1, 5).toBuilder().setSkip(true).build())).isNull();
+        assertThat(check(submit(1, 6))).isNull();
     }
 
     @Test
@@ -101,8 +102,12 @@ class SubmitGateTest {
         assertThat(gate.tryAdd(7)).isTrue();
     }
 
+    private @Nullable Refusal check(Submit request) {
+        return gate.check(Submits.at(request));
+    }
+
     private RefusalReason reason(Submit request) {
-        Refusal refusal = gate.check(request);
+        Refusal refusal = check(request);
         assertThat(refusal).isNotNull();
         return refusal.getReason();
     }

@@ -25,12 +25,12 @@ final class Checkpoints {
     }
 
     /** Adds a checkpoint if the interval has passed and there are new results. */
-    void addIfDue(List<PendingInput> batch, Released released) {
+    void addIfDue(List<Input> batch, Released released) {
         long nowNanos = nanoClock.getAsLong();
         if (released.sequence() != lastSequence && nowNanos - lastNanos >= INTERVAL_NANOS) {
             lastNanos = nowNanos;
             lastSequence = released.sequence();
-            batch.add(PendingInput.own(new Input.Checkpoint(released.sequence(), released.chainDigest())));
+            batch.add(new Input.Checkpoint(released.sequence(), released.chainDigest()));
         }
     }
 }

@@ -6,9 +6,12 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.KeyLimits;
+import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.gateway.OutcomeSink;
+import io.dsfm.ratis.gateway.Requests;
+import io.dsfm.ratis.gateway.SubmitReader;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.LogWriter;
 import io.dsfm.ratis.proto.Refusal;
@@ -23,7 +26,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jctools.queues.atomic.MpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +40,6 @@ import org.jspecify.annotations.Nullable;
  * {@code limits.entries-in-flight} entries have results that cannot be released yet.
  */
 public final class InputPath {
-
-    private static final long WAITING_BYTES_MAX = 64L << 20;
 
     /** Exceeded by at most one entry. Keeps a stalled disk from filling Ratis's queue, which would block the caller. */
     private static final long IN_FLIGHT_BYTES_MAX = 16L << 20;
@@ -67,13 +67,10 @@ public final class InputPath {
     private final InFlightInput keyLimitsChange = new InFlightInput();
     private final BooleanSupplier hasInputs = this::hasInputs;
 
-    private final MpscAtomicArrayQueue<PendingInput> waiting;
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final InputQueue waiting;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
     private final UnreleasedEntries unreleased;
-    /** A dequeued input that did not fit into the previous entry. */
-    private volatile @Nullable PendingInput carried;
 
     private long lastTimestampNanos;
 
@@ -109,7 +106,7 @@ public final class InputPath {
         this.versions = new VersionBarrier(execution, nanoClock);
         this.timers = new TimerTrigger(execution, logTime);
         this.checkpoints = new Checkpoints(nanoClock);
-        this.waiting = new MpscAtomicArrayQueue<>(limits.pendingInputs());
+        this.waiting = new InputQueue(limits);
         this.duty = new DutyThread(
                 "input-path",
                 this::doWork,
@@ -126,15 +123,40 @@ public final class InputPath {
         duty.stop(0, STOP_NANOS);
     }
 
-    /** Queues an input; returns false if the queue is full. */
-    public boolean offer(PendingInput input) {
-        int bytes = input.bytes().size();
-        if (waitingBytes.addAndGet(bytes) > WAITING_BYTES_MAX || !waiting.offer(input)) {
-            waitingBytes.addAndGet(-bytes);
+    /**
+     * Queues copies of the first {@code count} requests, until the queue is full.
+     *
+     * @param sink notified if a queued request is refused
+     * @return the number of queued requests
+     */
+    public int offer(Requests requests, int count, Owner sender, OutcomeSink sink) {
+        int taken = waiting.offer(requests, count, sender, sink);
+        if (taken < count) {
             metrics.onRefused();
-            return false;
         }
-        return true;
+        return taken;
+    }
+
+    /**
+     * Queues an input without a payload; returns false if the queue is full.
+     *
+     * @param sink notified if the input is refused later; null if no client is waiting
+     */
+    public boolean offer(Input input, @Nullable OutcomeSink sink) {
+        boolean isTaken = waiting.offer(input, sink);
+        if (!isTaken) {
+            metrics.onRefused();
+        }
+        return isTaken;
+    }
+
+    /** Returns the release level that the reader's current request asks for. */
+    public static ReleaseLevel level(SubmitReader request) {
+        return switch (request.release()) {
+            case io.dsfm.ratis.proto.ReleaseLevel.COMMITTED_VALUE -> ReleaseLevel.COMMITTED;
+            case io.dsfm.ratis.proto.ReleaseLevel.COVERED_VALUE -> ReleaseLevel.COVERED;
+            default -> ReleaseLevel.LOCAL; // the loosest level, so that the group's level applies
+        };
     }
 
     /**
@@ -195,20 +217,21 @@ public final class InputPath {
             return false;
         }
         if (versions.hasRequest()) {
-            return versions.tryActivate(input -> append(List.of(PendingInput.own(input))));
+            return versions.tryActivate(input -> append(List.of(input), null));
         }
-        List<PendingInput> batch = new ArrayList<>();
-        if (!versions.tryPass(batch, log.term(), hasInputs)) {
+        // Read before the barrier, so that an input that arrives in between cannot precede the term's version marker.
+        boolean hasClientInputs = hasWaiting();
+        List<Input> own = new ArrayList<>();
+        if (!versions.tryPass(own, log.term(), hasInputs)) {
             return false;
         }
-        addLeaderInputs(batch);
-        int firstWaiting = batch.size();
-        addWaitingInputs(batch);
-        addKeyLimits(batch, firstWaiting);
-        if (batch.isEmpty()) {
+        addLeaderInputs(own, hasClientInputs);
+        WaitingEntry clients = hasClientInputs ? waiting.poll() : null;
+        addKeyLimits(own, clients != null && clients.hasKey());
+        if (own.isEmpty() && clients == null) {
             return false;
         }
-        append(batch);
+        append(own, clients);
         return true;
     }
 
@@ -219,7 +242,7 @@ public final class InputPath {
     }
 
     private boolean hasWaiting() {
-        return carried != null || !waiting.isEmpty();
+        return waiting.size() > 0;
     }
 
     /** Whether there is a reason to append. An empty log counts, because its first entry defines the group id. */
@@ -227,88 +250,43 @@ public final class InputPath {
         return execution.lastIndex() == 0 || hasWaiting() || timers.isDue(execution.progress());
     }
 
-    private void addLeaderInputs(List<PendingInput> batch) {
+    private void addLeaderInputs(List<Input> own, boolean hasClientInputs) {
         Progress reached = execution.progress();
         if ((reached.index() == 0 || !reached.settings().equals(settings))
                 && settingsChange.tryBegin(reached.index())) {
-            batch.add(PendingInput.own(new Input.ChangeSettings(settings)));
+            own.add(new Input.ChangeSettings(settings));
         }
-        timers.addIfDue(batch, reached);
-        if (!batch.isEmpty() || !waiting.isEmpty()) { // a checkpoint never gets an entry of its own
-            checkpoints.addIfDue(batch, execution.released());
+        timers.addIfDue(own, reached);
+        if (!own.isEmpty() || hasClientInputs) { // a checkpoint never gets an entry of its own
+            checkpoints.addIfDue(own, execution.released());
         }
     }
 
     /** Puts the limits ahead of the waiting inputs. A log without keys gets none, so that older versions can read it. */
-    private void addKeyLimits(List<PendingInput> batch, int firstWaiting) {
+    private void addKeyLimits(List<Input> own, boolean entryHasKey) {
         Progress reached = execution.progress();
-        if (!reached.keys().limits().equals(keyLimits)
-                && (reached.keys().isUsed() || hasKey(batch))
+        if ((entryHasKey || reached.keys().isUsed())
+                && !reached.keys().limits().equals(keyLimits)
                 && keyLimitsChange.tryBegin(reached.index())) {
-            batch.add(firstWaiting, PendingInput.own(new Input.ChangeKeyLimits(keyLimits)));
+            own.add(new Input.ChangeKeyLimits(keyLimits));
         }
     }
 
-    private static boolean hasKey(List<PendingInput> batch) {
-        for (int i = 0; i < batch.size(); i++) {
-            if (batch.get(i).input() instanceof Input.Submit submit && submit.key() != null) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Fills the batch up to the entry limits, but always adds at least one waiting input. */
-    private void addWaitingInputs(List<PendingInput> batch) {
-        int bytes = sizeBytes(batch);
-        for (int added = 0; added < limits.entryInputs(); added++) {
-            PendingInput next = poll();
-            if (next == null) {
-                return;
-            }
-            bytes += InputBatchCodec.sizeBytes(next.input());
-            if (bytes > limits.entryBytes() && added > 0) {
-                carried = next;
-                return;
-            }
-            batch.add(next);
-            waitingBytes.addAndGet(-next.bytes().size());
-        }
-    }
-
-    private @Nullable PendingInput poll() {
-        PendingInput next = carried;
-        if (next == null) {
-            return waiting.relaxedPoll(); // poll would spin on a producer that was preempted
-        }
-        carried = null;
-        return next;
-    }
-
-    private static int sizeBytes(List<PendingInput> batch) {
-        int bytes = InputBatchCodec.HEADER_BYTES;
-        for (int i = 0; i < batch.size(); i++) {
-            bytes += InputBatchCodec.sizeBytes(batch.get(i).input());
-        }
-        return bytes;
-    }
-
-    private CompletableFuture<LogWriter.Appended> append(List<PendingInput> batch) {
-        int bytes = sizeBytes(batch);
+    /** Appends an entry with the leader's own inputs, followed by those of clients. */
+    private CompletableFuture<LogWriter.Appended> append(List<Input> own, @Nullable WaitingEntry clients) {
         lastTimestampNanos = Math.max(lastTimestampNanos, logTime.getAsLong());
-        ByteBuffer entry = ByteBuffer.wrap(new byte[bytes]);
-        InputBatchCodec.writeHeader(entry, lastTimestampNanos, batch.size());
-        boolean isUrgent = false;
-        for (PendingInput pending : batch) {
-            InputBatchCodec.write(entry, pending.input(), pending.bytes().asReadOnlyByteBuffer());
-            isUrgent |= isUrgent(pending.input());
+        byte[] entry = encode(own, clients);
+        metrics.onEntry(inputs(own, clients), entry.length);
+        boolean isUrgent = clients != null && clients.isUrgent();
+        Senders senders = clients == null ? null : clients.senders();
+        if (clients != null) {
+            waiting.recycle(clients);
         }
         inFlight.incrementAndGet();
-        inFlightBytes.addAndGet(bytes);
-        metrics.onEntry(batch.size(), bytes);
+        inFlightBytes.addAndGet(entry.length);
         long before = execution.lastIndex();
-        CompletableFuture<LogWriter.Appended> result = log.append(entry.array(), isUrgent);
-        result.thenAccept(appended -> onAppended(batch, bytes, appended));
+        CompletableFuture<LogWriter.Appended> result = log.append(entry, isUrgent);
+        result.thenAccept(appended -> onAppended(entry, own, senders, appended));
         execution.onAppendEnded();
         long index = execution.lastIndex();
         if (index > before) {
@@ -317,22 +295,35 @@ public final class InputPath {
         return result;
     }
 
-    /** Whether the input's result waits for replication even if the group's release level is {@code local}. */
-    private static boolean isUrgent(Input input) {
-        return input instanceof Input.OpenSession
-                || input instanceof Input.Submit submit && submit.level() != ReleaseLevel.LOCAL;
+    private static int inputs(List<Input> own, @Nullable WaitingEntry clients) {
+        return own.size() + (clients == null ? 0 : clients.inputs());
+    }
+
+    private byte[] encode(List<Input> own, @Nullable WaitingEntry clients) {
+        int bytes = InputBatchCodec.HEADER_BYTES + (clients == null ? 0 : clients.sizeBytes());
+        for (int i = 0; i < own.size(); i++) {
+            bytes += InputBatchCodec.sizeBytes(own.get(i));
+        }
+        ByteBuffer entry = ByteBuffer.allocate(bytes);
+        InputBatchCodec.writeHeader(entry, lastTimestampNanos, inputs(own, clients));
+        for (int i = 0; i < own.size(); i++) {
+            InputBatchCodec.write(entry, own.get(i));
+        }
+        if (clients != null) {
+            clients.copyTo(entry);
+        }
+        return entry.array();
     }
 
     /** Called by any thread. */
-    private void onAppended(List<PendingInput> batch, int bytes, LogWriter.Appended appended) {
-        inFlightBytes.addAndGet(-bytes);
-        if (appended.fate() == LogWriter.Fate.REFUSED) {
-            Refusal refusal = refusals.get();
-            batch.forEach(pending -> refuse(pending, refusal));
+    private void onAppended(byte[] entry, List<Input> own, @Nullable Senders senders, LogWriter.Appended appended) {
+        inFlightBytes.addAndGet(-entry.length);
+        if (appended.fate() == LogWriter.Fate.REFUSED && senders != null) {
+            senders.refuse(entry, own.size(), refusals.get());
         }
         boolean mayBeDueAgain = false;
-        for (int i = 0; i < batch.size(); i++) {
-            Input input = batch.get(i).input();
+        for (int i = 0; i < own.size(); i++) {
+            Input input = own.get(i);
             if (input instanceof Input.FireTimers) {
                 timers.onAppended(appended.index());
                 mayBeDueAgain = true;
@@ -350,24 +341,9 @@ public final class InputPath {
     }
 
     private void refuseWaiting() {
-        Refusal refusal = refusals.get();
-        for (PendingInput next = poll(); next != null; next = poll()) {
-            waitingBytes.addAndGet(-next.bytes().size());
-            refuse(next, refusal);
+        for (WaitingEntry clients = waiting.poll(); clients != null; clients = waiting.poll()) {
+            clients.senders().refuse(encode(List.of(), clients), 0, refusals.get());
+            waiting.recycle(clients);
         }
-    }
-
-    private static void refuse(PendingInput pending, Refusal why) {
-        OutcomeSink sink = pending.sink();
-        if (sink == null) {
-            return;
-        }
-        Refusal.Builder refusal = why.toBuilder();
-        if (pending.input() instanceof Input.Submit submit) {
-            refusal.setClientId(submit.clientId()).setRequestNumber(submit.requestNumber());
-        } else if (pending.input() instanceof Input.OpenSession open) {
-            refusal.setClientId(open.clientId()).setCorrelationId(open.correlationId());
-        }
-        sink.onRefused(refusal.build());
     }
 }

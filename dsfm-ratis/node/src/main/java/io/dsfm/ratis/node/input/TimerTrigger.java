@@ -33,9 +33,9 @@ final class TimerTrigger {
         return reached.nextDeadlineNanos() <= Math.max(logTime.getAsLong(), reached.timestampNanos());
     }
 
-    void addIfDue(List<PendingInput> batch, Progress reached) {
+    void addIfDue(List<Input> batch, Progress reached) {
         if (isDue(reached) && inFlight.tryBegin(reached.index())) {
-            batch.add(PendingInput.own(new Input.FireTimers(Instance.TIMERS_FIRED_MAX)));
+            batch.add(new Input.FireTimers(Instance.TIMERS_FIRED_MAX));
         }
     }
 

@@ -84,7 +84,7 @@ final class VersionBarrier {
      * @param hasInputs whether there is anything to append; a new term is marked only then
      * @return false if inputs have to wait for execution
      */
-    boolean tryPass(List<PendingInput> batch, long term, BooleanSupplier hasInputs) {
+    boolean tryPass(List<Input> batch, long term, BooleanSupplier hasInputs) {
         boolean isDue = isOutcomeUnmarked || markedTerm != term && hasInputs.getAsBoolean();
         Progress caughtUp = isDue ? execution.executedAll() : null;
         isBlocked = isDue && caughtUp == null;
@@ -92,7 +92,7 @@ final class VersionBarrier {
             isOutcomeUnmarked = false;
             markedTerm = term;
             if (caughtUp.version() != Versions.ANY) {
-                batch.add(PendingInput.own(new Input.Running(caughtUp.version())));
+                batch.add(new Input.Running(caughtUp.version()));
             }
         }
         return !isBlocked;

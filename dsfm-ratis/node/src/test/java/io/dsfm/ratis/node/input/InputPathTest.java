@@ -10,15 +10,16 @@ import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.gateway.RecordingSink;
+import io.dsfm.ratis.gateway.Submits;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.LogWriter;
 import io.dsfm.ratis.node.release.Released;
 import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.Submit;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ final class InputPathTest implements LogWriter {
     private static final int INPUT_BYTES = 64 << 10;
 
     private final ArrayDeque<CompletableFuture<Appended>> underWay = new ArrayDeque<>();
+    private final RecordingSink sink = new RecordingSink();
     private long underWayBytes;
     private long lastIndex = 10;
     private long releasableIndex = Long.MAX_VALUE;
@@ -77,7 +79,7 @@ final class InputPathTest implements LogWriter {
         long number = 0;
         for (boolean goesOn = true; goesOn; goesOn = path.doWork()) {
             for (int i = 0; i < 16; i++) {
-                path.offer(input(++number));
+                offer(path, input(++number));
             }
         }
 
@@ -94,7 +96,7 @@ final class InputPathTest implements LogWriter {
         long number = 0;
         int entries = 0;
         do {
-            path.offer(input(++number));
+            offer(path, input(++number));
         } while (path.doWork() && ++entries < 100);
         assertThat(entries).isEqualTo(NodeConfig.Limits.DEFAULT.entriesInFlight());
         assertThat(ended).isEqualTo(entries);
@@ -105,7 +107,7 @@ final class InputPathTest implements LogWriter {
 
         assertThat(path.mayAppend()).isTrue();
         assertThat(path.doWork()).as("one is answered").isTrue();
-        path.offer(input(++number));
+        offer(path, input(++number));
         assertThat(path.doWork()).isFalse();
         assertThat(underWay).as("none is committed").hasSize(entries + 1);
     }
@@ -114,10 +116,10 @@ final class InputPathTest implements LogWriter {
     void aSingleInputDoesNotWaitForTheEntryInFlight() {
         InputPath path = path();
         releasableIndex = lastIndex;
-        path.offer(input(1, 1));
+        offer(path, input(1, 1));
         assertThat(path.doWork()).isTrue();
 
-        path.offer(input(2, 1));
+        offer(path, input(2, 1));
 
         assertThat(path.doWork()).isTrue();
     }
@@ -127,7 +129,7 @@ final class InputPathTest implements LogWriter {
     void resultsThatDoNotWaitForTheDiskAreNotHeldUpByIt() {
         InputPath path = path();
         for (int number = 1; number <= 5_000; number++) {
-            path.offer(PendingInput.own(new Input.Checkpoint(number, 0)));
+            path.offer(new Input.Checkpoint(number, 0), null);
             assertThat(path.doWork()).as("entry %s", number).isTrue();
             releasableIndex = lastIndex;
         }
@@ -142,7 +144,7 @@ final class InputPathTest implements LogWriter {
         releasableIndex = lastIndex;
         long number = 0;
         do {
-            path.offer(input(++number));
+            offer(path, input(++number));
         } while (path.doWork());
         underWay.forEach(appended -> appended.complete(new Appended(Fate.UNKNOWN, 0)));
 
@@ -168,7 +170,7 @@ final class InputPathTest implements LogWriter {
     /** How many the entry has that an input goes into when {@code sequence} is released. */
     private int checkpoints(InputPath path, long sequence) {
         released = new Released(0, sequence, 0, Watermark.NONE, 0, 0);
-        path.offer(input(sequence));
+        offer(path, input(sequence));
         path.doWork();
         underWay.remove().complete(new Appended(Fate.COMMITTED, sequence));
         return (int) InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
@@ -182,7 +184,7 @@ final class InputPathTest implements LogWriter {
         InputPath path = path();
         mostAdvanced = progress(lastIndex, 2);
         level = null;
-        path.offer(input(1));
+        offer(path, input(1));
         assertThat(path.doWork()).as("no input comes before it").isFalse();
 
         path.activate(3);
@@ -198,19 +200,19 @@ final class InputPathTest implements LogWriter {
     void whatHasBecomeOfAChangeIsSaidNext() {
         InputPath path = path();
         level = progress(lastIndex, 1);
-        path.offer(input(1));
+        offer(path, input(1));
         assertThat(path.doWork()).isTrue();
         path.activate(3);
         assertThat(path.doWork()).isTrue();
         level = null;
-        path.offer(input(2));
+        offer(path, input(2));
         assertThat(path.doWork()).isFalse();
 
         level = progress(lastIndex, 3);
 
         assertThat(path.doWork()).isTrue();
         assertThat(versions()).containsExactly(new Input.Running(3));
-        path.offer(input(3));
+        offer(path, input(3));
         assertThat(path.doWork()).isTrue();
         assertThat(versions()).as("once is enough").isEmpty();
     }
@@ -235,13 +237,12 @@ final class InputPathTest implements LogWriter {
     void theLimitsForKeysEnterTheLogJustAheadOfTheFirstKey() {
         keyLimits = new KeyLimits(1, 2, 3);
         InputPath path = path();
-        path.offer(input(1, 0));
+        offer(path, input(1, 0));
         assertThat(path.doWork()).isTrue();
         assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs())
                 .doesNotHaveAnyElementsOfTypes(Input.ChangeKeyLimits.class);
 
-        path.offer(PendingInput.own(
-                new Input.Submit(1, 1, 2, 0, false, 0, 0, ReleaseLevel.LOCAL, Owner.NONE, new RequestKey(1, 2))));
+        offer(path, input(2, 0).toBuilder().setIdempotencyKey("key").build());
 
         assertThat(path.doWork()).isTrue();
         assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs())
@@ -306,14 +307,20 @@ final class InputPathTest implements LogWriter {
                 });
     }
 
-    private static PendingInput input(long number) {
+    private void offer(InputPath path, Submit request) {
+        path.offer(Submits.requests(request), 1, Owner.NONE, sink);
+    }
+
+    private static Submit input(long number) {
         return input(number, INPUT_BYTES);
     }
 
-    private static PendingInput input(long number, int bytes) {
-        return new PendingInput(
-                new Input.Submit(1, 1, number, 0, false, 0, bytes, ReleaseLevel.LOCAL),
-                ByteString.copyFrom(new byte[bytes]),
-                null);
+    private static Submit input(long number, int bytes) {
+        return Submit.newBuilder()
+                .setClientId(1)
+                .setSessionId(1)
+                .setRequestNumber(number)
+                .setInput(ByteString.copyFrom(new byte[bytes]))
+                .build();
     }
 }
