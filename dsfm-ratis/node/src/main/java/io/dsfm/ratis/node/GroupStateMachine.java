@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.node.log.LogData;
 import io.dsfm.ratis.node.log.LogWorkerThread;
 import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.node.membership.Members;
@@ -182,7 +183,7 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
         RaftServer.Division division = division();
-        byte[] bytes = transaction.getStateMachineLogEntry().getLogData().toByteArray();
+        byte[] bytes = LogData.of(transaction.getStateMachineLogEntry());
         onAppended(division.getInfo().getCurrentTerm(), division.getRaftLog().getNextIndex(), bytes);
         return transaction;
     }
@@ -194,17 +195,16 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
         if (!execution.feed().holds(new EntryId(entry.getTerm(), entry.getIndex()))) {
-            onAppended(
-                    entry.getTerm(),
-                    entry.getIndex(),
-                    entry.getStateMachineLogEntry().getLogData().toByteArray());
+            onAppended(entry.getTerm(), entry.getIndex(), LogData.of(entry.getStateMachineLogEntry()));
         }
         return super.startTransaction(entry, role);
     }
 
     private void onAppended(long term, long index, byte[] bytes) {
         try {
-            execution.open();
+            if (!execution.feed().isOpen()) { // opening wakes every instance
+                execution.open();
+            }
             execution.onAppended(InputBatchCodec.decode(term, index, bytes));
         } catch (IOException | RuntimeException e) {
             fatal.onFatal("cannot execute a log entry: index=" + index + ", " + e.getMessage(), e);

@@ -72,7 +72,7 @@ public final class RatisLogReader implements EntryFeed.LogReader {
 
     /** Decodes an entry that carries inputs. */
     public static InputBatch decode(LogEntryProto entry) {
-        byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
+        byte[] bytes = LogData.of(entry.getStateMachineLogEntry());
         return InputBatchCodec.decode(entry.getTerm(), entry.getIndex(), bytes);
     }
 }

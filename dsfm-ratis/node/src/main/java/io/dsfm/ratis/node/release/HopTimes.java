@@ -4,7 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.metrics.LatencyHistogram;
 import java.util.concurrent.atomic.AtomicLongArray;
-import org.HdrHistogram.ConcurrentHistogram;
+import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -31,7 +31,7 @@ public final class HopTimes {
 
     /** The latencies of one stage, and the last index recorded. */
     private static final class Hop {
-        private final Histogram nanos = new ConcurrentHistogram(LONGEST_NANOS, 2);
+        private final Histogram nanos = new AtomicHistogram(LONGEST_NANOS, 2);
         private final LatencyHistogram times = new LatencyHistogram();
         private long throughIndex;
     }

@@ -173,7 +173,7 @@ public final class ReleaseAgent {
         // must be discarded first.
         long commitIndex = Math.max(feed.committed().index(), durableIndex);
         isBusy |= arbitration.takeTruncation();
-        if (level != ReleaseLevel.COMMITTED && isLeader) {
+        if (level == ReleaseLevel.LOCAL && isLeader) {
             gate.onLease(lease.getAsBoolean());
         }
         isBusy |= arbitration.doWork(passTime());
@@ -197,7 +197,11 @@ public final class ReleaseAgent {
         comparedPosition = arbitration.comparedPosition();
         if (decidedPosition != arbitration.decidedPosition()) {
             decidedPosition = arbitration.decidedPosition();
-            instances.stream().filter(Instance::isHeldBack).forEach(Instance::signal);
+            for (Instance instance : instances) {
+                if (instance.isHeldBack()) {
+                    instance.signal();
+                }
+            }
         }
         coveredIndex = cover.coveredIndex();
         waiting = gate.waiting();
