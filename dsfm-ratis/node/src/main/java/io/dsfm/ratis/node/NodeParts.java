@@ -253,11 +253,7 @@ final class NodeParts {
 
     /** Returns the ids of the group's other members. */
     List<String> otherMembers() {
-        return members.list()
-                .all()
-                .map(NodeConfig.Member::node)
-                .filter(node -> !node.equals(config.node()))
-                .toList();
+        return members.others(config.node());
     }
 
     private KeyLimits keyLimits() {

@@ -51,16 +51,15 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -433,9 +432,8 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         }
 
         followers.onTick(execution.release().released().index());
-        Set<String> others = new LinkedHashSet<>(sender.others());
-        changes.adding().ifPresent(others::add);
-        snapshotPolls.tick(sender.leaderTerm(), others, members.voters()); // first, since a turn changes the successor
+        // First, since a turn changes the successor.
+        snapshotPolls.tick(sender.leaderTerm(), othersAndNewcomer(), members.voters());
         progress.announceSuccessor(members.voters(), isSlowTick);
         if (!progress.isAcknowledging()) {
             progress.reportExecuted(tick / SLOW_TICKS); // no result waits for these reports, so ticks suffice
@@ -449,6 +447,15 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
             execution.onEntriesOf(log.term());
             housekeeping.run();
         }
+    }
+
+    /** The other members, and the node that is being added. */
+    private List<String> othersAndNewcomer() {
+        List<String> others = sender.others();
+        String newcomer = changes.adding().orElse(null);
+        return newcomer == null || others.contains(newcomer)
+                ? others
+                : Stream.concat(others.stream(), Stream.of(newcomer)).toList();
     }
 
     /** Derives the node's current state from the components that decide it. */

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node.coordination;
 
-import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
 import io.dsfm.ratis.node.log.RatisLog;
@@ -72,11 +71,7 @@ final class ProgressSender {
 
     /** Returns all other members, including non-voters. */
     List<String> others() {
-        return members.list()
-                .all()
-                .map(NodeConfig.Member::node)
-                .filter(node -> !node.equals(self))
-                .toList();
+        return members.others(self);
     }
 
     void send(String node, Kind kind, EntryId entry, long requestId) {

@@ -4,6 +4,8 @@ import io.dsfm.ratis.core.EntryId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -161,15 +162,15 @@ final class SnapshotTurns {
             olderCommitIndex = recentCommitIndex;
             recentCommitIndex = committedIndex;
         }
-        answering(member -> !member.isVoter && member.phase == Phase.WAITING)
-                .toList()
-                .forEach(this::grant);
-        nextTurn().ifPresent(this::grant);
-
         boolean isActive = needed != NONE
-                || heard(member -> isInProgress(member) || isBusy(member))
-                        .findAny()
-                        .isPresent();
+                || !nodes(member -> isInProgress(member) || isBusy(member)).isEmpty();
+        if (isActive) {
+            answering(member -> !member.isVoter && member.phase == Phase.WAITING)
+                    .toList()
+                    .forEach(this::grant);
+            nextTurn().ifPresent(this::grant);
+        }
+
         List<Poll> polls = new ArrayList<>();
         for (Member member : members.values()) {
             boolean isUrgent = isActive && member.isAnswering && member.phase != Phase.UNABLE;
@@ -347,8 +348,9 @@ final class SnapshotTurns {
 
     /** Returns the last index that each member has reported as executed. */
     Map<String, Long> executedIndices() {
-        return members.values().stream()
-                .collect(Collectors.toMap(member -> member.node, member -> member.report.executedIndex()));
+        Map<String, Long> indices = new HashMap<>();
+        members.forEach((node, member) -> indices.put(node, member.report.executedIndex()));
+        return indices;
     }
 
     private boolean isBusy(Member member) {
@@ -382,15 +384,24 @@ final class SnapshotTurns {
                 && nowNanos - member.behindNanos < CATCH_UP_NANOS_MAX;
     }
 
+    /** The ids of the matching members that are not known to be down. Runs on every tick, so it avoids streams. */
     private Set<String> nodes(Predicate<Member> condition) {
-        return heard(condition).map(member -> member.node).collect(Collectors.toSet());
+        Set<String> nodes = new HashSet<>();
+        for (Member member : members.values()) {
+            if (isHeard(member) && condition.test(member)) {
+                nodes.add(member.node);
+            }
+        }
+        return nodes;
+    }
+
+    private boolean isHeard(Member member) {
+        return nowNanos - member.heardNanos < SILENT_NANOS;
     }
 
     /** The matching members that are not known to be down. */
     private Stream<Member> heard(Predicate<Member> condition) {
-        return members.values().stream()
-                .filter(member -> nowNanos - member.heardNanos < SILENT_NANOS)
-                .filter(condition);
+        return members.values().stream().filter(this::isHeard).filter(condition);
     }
 
     /** The matching members that answered their last poll. */

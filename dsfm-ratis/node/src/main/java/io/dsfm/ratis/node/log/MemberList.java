@@ -58,7 +58,8 @@ public record MemberList(long index, List<Member> voters, List<Member> observers
 
     /** Whether the node is a non-voting member. */
     public boolean isObserver(String node) {
-        return observers.stream().anyMatch(member -> member.node().equals(node));
+        return !observers.isEmpty()
+                && observers.stream().anyMatch(member -> member.node().equals(node));
     }
 
     /** All members, voters first. */

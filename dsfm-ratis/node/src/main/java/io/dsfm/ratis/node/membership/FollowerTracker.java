@@ -167,9 +167,15 @@ public final class FollowerTracker {
      * could win.
      */
     public synchronized Optional<String> designated() {
-        return arrivals.keySet().stream()
-                .filter(node -> whyNot(node) == null)
-                .min(Comparator.comparingLong(arrivals::get));
+        String first = null;
+        long firstArrival = Long.MAX_VALUE;
+        for (Map.Entry<String, Long> arrival : arrivals.entrySet()) {
+            if (arrival.getValue() < firstArrival && whyNot(arrival.getKey()) == null) {
+                first = arrival.getKey();
+                firstArrival = arrival.getValue();
+            }
+        }
+        return Optional.ofNullable(first);
     }
 
     private long executedIndex(String node) {

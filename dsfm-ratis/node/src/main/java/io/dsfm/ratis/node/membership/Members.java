@@ -23,10 +23,20 @@ public final class Members {
 
     private final MemberList atStart;
     private volatile MemberList list;
+    /** The ids in {@link #list}, which every tick asks for. */
+    private volatile Ids ids;
     /** The voters before and after the change in progress. Equal when there is no change. */
     private volatile List<String> inForce;
 
     private volatile List<String> next;
+
+    private record Ids(List<String> voters, List<String> all) {
+
+        static Ids of(MemberList list) {
+            return new Ids(
+                    list.voterIds(), list.all().map(NodeConfig.Member::node).toList());
+        }
+    }
 
     /**
      * Creates the view at startup.
@@ -41,6 +51,7 @@ public final class Members {
         this.isOfConfiguration = persisted == null || !persisted.isChanged() && persisted.hasNodesOf(configured);
         this.atStart = isOfConfiguration ? configured : persisted;
         this.list = atStart;
+        this.ids = Ids.of(atStart);
         this.inForce = atStart.voterIds();
         this.next = inForce;
     }
@@ -115,6 +126,7 @@ public final class Members {
      * @param voteNext the new voters during a change, otherwise the current voters
      */
     void onList(MemberList named, List<String> votedBefore, List<String> voteNext) {
+        ids = Ids.of(named);
         list = named;
         inForce = votedBefore;
         next = voteNext;
@@ -137,7 +149,14 @@ public final class Members {
 
     /** Returns the voters' ids, in the same order on all nodes. */
     public List<String> voters() {
-        return list.voterIds();
+        return ids.voters();
+    }
+
+    /** Returns the ids of all members except {@code self}, voters first. */
+    public List<String> others(String self) {
+        List<String> others = new ArrayList<>(ids.all());
+        others.remove(self);
+        return others;
     }
 
     /** Returns the voters' ids plus {@code self}. */
@@ -182,7 +201,7 @@ public final class Members {
     }
 
     public boolean contains(String node) {
-        return list.all().anyMatch(member -> member.node().equals(node));
+        return ids.all().contains(node);
     }
 
     /** Returns all members in the form sent to clients. */
@@ -197,6 +216,6 @@ public final class Members {
 
     @Override
     public String toString() {
-        return list.all().map(NodeConfig.Member::node).toList().toString();
+        return ids.all().toString();
     }
 }

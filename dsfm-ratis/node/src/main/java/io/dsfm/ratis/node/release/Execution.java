@@ -343,7 +343,12 @@ public final class Execution implements InstanceListener {
 
     /** Whether at least one instance is trusted. */
     public boolean isFit() {
-        return instances.stream().anyMatch(Instance::isTrusted);
+        for (Instance instance : instances) {
+            if (instance.isTrusted()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The highest index that a trusted instance has executed, excluding truncated entries. */
