@@ -17,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * The node's side of one client connection. It buffers released results and passes them to the connection's event loop
- * in one task per {@link #flush}.
+ * The node's side of one client connection. It encodes released results on the caller's thread, and passes the frames to
+ * the connection's event loop at each {@link #flush}.
  *
  * <p>Threading: results come from one thread at a time; other methods may be called by any thread.
  *
  * <p>Invariants: messages are sent in the order of the calls, across threads; {@link #closed} never returns to false.
+ *
+ * <p>Failure: if there is no direct memory for a result, the connection is closed, and the caller is unaffected.
  */
 final class Connection implements OutcomeSink {
 
@@ -34,7 +36,8 @@ final class Connection implements OutcomeSink {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean isScheduled = new AtomicBoolean();
-    private List<Outcome> released = new ArrayList<>();
+    private final Runnable runScheduled = this::runScheduled;
+    private final OutcomeEncoder released;
     /** Bytes of buffered results not yet reserved with the publisher. */
     private long unreservedBytes;
 
@@ -47,6 +50,7 @@ final class Connection implements OutcomeSink {
         this.publisher = publisher;
         this.gate = gate;
         this.guard = guard;
+        this.released = new OutcomeEncoder(channel.alloc(), publisher);
     }
 
     @Override
@@ -75,11 +79,66 @@ final class Connection implements OutcomeSink {
         if (closed) {
             return;
         }
-        released.add(outcome);
-        unreservedBytes += ConnectionPublisher.sizeBytes(outcome);
-        if (unreservedBytes >= ConnectionPublisher.BATCH_BYTES) {
+        try {
+            onBuffered(released.add(outcome));
+        } catch (OutOfMemoryError e) {
+            onOutOfMemory(e);
+        }
+    }
+
+    @Override
+    public void onResult(
+            long clientId,
+            long sessionId,
+            long requestNumber,
+            long index,
+            long sequence,
+            long timestampNanos,
+            boolean isProvisional,
+            byte[] output,
+            int offset) {
+        if (closed) {
+            return;
+        }
+        try {
+            onBuffered(released.addResult(
+                    clientId,
+                    sessionId,
+                    requestNumber,
+                    index,
+                    sequence,
+                    timestampNanos,
+                    isProvisional,
+                    output,
+                    offset));
+        } catch (OutOfMemoryError e) {
+            onOutOfMemory(e);
+        }
+    }
+
+    @Override
+    public void onConfirmed(long clientId, long sessionId, long requestNumber, long index, long sequence) {
+        if (closed) {
+            return;
+        }
+        try {
+            onBuffered(released.addConfirmed(clientId, sessionId, requestNumber, index, sequence));
+        } catch (OutOfMemoryError e) {
+            onOutOfMemory(e);
+        }
+    }
+
+    private void onBuffered(long bytes) {
+        unreservedBytes += bytes;
+        if (unreservedBytes >= OutcomeEncoder.FRAME_BYTES) {
             reserve();
         }
+    }
+
+    private void onOutOfMemory(OutOfMemoryError failure) {
+        closed = true;
+        released.discard();
+        execute(() -> publisher.onOutOfMemory(failure));
     }
 
     /** Reserves send buffer space for the buffered results, and disconnects the client if there is none. */
@@ -88,7 +147,7 @@ final class Connection implements OutcomeSink {
         unreservedBytes = 0;
         if (!publisher.reserve(bytes)) {
             closed = true;
-            released = List.of();
+            released.discard();
             execute(publisher::onTooSlow);
         }
     }
@@ -103,6 +162,7 @@ final class Connection implements OutcomeSink {
     @Override
     public void flush() {
         if (closed) {
+            released.discard();
             return;
         }
         if (!opened.isEmpty()) {
@@ -114,10 +174,8 @@ final class Connection implements OutcomeSink {
         if (unreservedBytes > 0) {
             reserve();
         }
-        if (!released.isEmpty()) {
-            List<Outcome> outcomes = released;
-            released = new ArrayList<>();
-            execute(() -> publisher.sendReserved(outcomes));
+        for (OutcomeFrame frame = released.poll(); frame != null; frame = released.poll()) {
+            execute(frame);
         }
     }
 
@@ -149,9 +207,19 @@ final class Connection implements OutcomeSink {
             runTasks();
         } else if (!isScheduled.get() && isScheduled.compareAndSet(false, true)) {
             try {
-                channel.eventLoop().execute(this::runScheduled);
+                channel.eventLoop().execute(runScheduled);
             } catch (RejectedExecutionException e) {
                 closed = true;
+                isScheduled.set(false); // first, so that a task that is added from now on is dropped by its own caller
+                dropTasks();
+            }
+        }
+    }
+
+    private void dropTasks() {
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            if (task instanceof OutcomeFrame frame) {
+                frame.discard();
             }
         }
     }

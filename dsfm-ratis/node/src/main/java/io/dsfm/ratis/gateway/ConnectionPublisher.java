@@ -3,14 +3,12 @@ package io.dsfm.ratis.gateway;
 import io.dsfm.ratis.proto.Goodbye;
 import io.dsfm.ratis.proto.GoodbyeReason;
 import io.dsfm.ratis.proto.NodeFrame;
-import io.dsfm.ratis.proto.Outcome;
-import io.dsfm.ratis.proto.OutcomeBatch;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.DuplexChannel;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -35,10 +33,6 @@ final class ConnectionPublisher {
     /** The memory overhead per message. */
     static final int OVERHEAD_BYTES = 32;
 
-    /** The maximum bytes of results per frame, and the granularity at which results are reserved. */
-    static final int BATCH_BYTES = 64 << 10;
-
-    private static final int BATCH_OUTCOMES = 1_024;
     /**
      * How long the connection stays open after a goodbye. Closing with unread input would reset the connection, and the
      * client could lose the goodbye.
@@ -93,40 +87,36 @@ final class ConnectionPublisher {
             return;
         }
         if (reserve(bytes)) {
-            write(frame, bytes);
+            channel.write(frame).addListener(written -> onWritten(bytes, written.isSuccess()));
         } else {
             onTooSlow();
         }
     }
 
-    /** Writes and flushes results whose {@link #sizeBytes} were already reserved. */
-    void sendReserved(List<Outcome> outcomes) {
+    /** Writes and flushes outcomes whose bytes were already reserved. */
+    void sendReserved(OutcomeFrame frame) {
         if (closing) {
+            frame.discard();
             return;
         }
-        OutcomeBatch.Builder batch = OutcomeBatch.newBuilder();
-        long batchBytes = 0;
-        for (Outcome outcome : outcomes) {
-            long bytes = sizeBytes(outcome);
-            if (batch.getOutcomesCount() == BATCH_OUTCOMES || (batchBytes > 0 && batchBytes + bytes > BATCH_BYTES)) {
-                write(NodeFrame.newBuilder().setOutcomes(batch).build(), batchBytes);
-                batch = OutcomeBatch.newBuilder();
-                batchBytes = 0;
-            }
-            batch.addOutcomes(outcome);
-            batchBytes += bytes;
+        metrics.outcomes.mark(frame.outcomes());
+        // Only the outcomes count towards the limits, so spare capacity must not pile up behind a slow client.
+        channel.writeAndFlush(channel.isWritable() ? frame.bytes() : trimmed(frame.bytes()))
+                .addListener(frame);
+    }
+
+    private static ByteBuf trimmed(ByteBuf bytes) {
+        try {
+            ByteBuf copy = bytes.alloc().ioBuffer(bytes.readableBytes()).writeBytes(bytes);
+            bytes.release();
+            return copy;
+        } catch (OutOfMemoryError e) {
+            return bytes;
         }
-        write(NodeFrame.newBuilder().setOutcomes(batch).build(), batchBytes);
-        metrics.outcomes.mark(outcomes.size());
-        channel.flush();
     }
 
     void flush() {
         channel.flush();
-    }
-
-    static long sizeBytes(Outcome outcome) {
-        return outcome.getSerializedSize() + (long) OVERHEAD_BYTES;
     }
 
     void onTooSlow() {
@@ -148,6 +138,14 @@ final class ConnectionPublisher {
         goodbye(GoodbyeReason.TOO_SLOW, detail);
     }
 
+    /** Closes the connection because a result could not be buffered. The client reconnects and asks again. */
+    void onOutOfMemory(OutOfMemoryError failure) {
+        String text = "disconnecting client: remote=" + channel.remoteAddress() + ", no memory for its results: "
+                + failure.getMessage();
+        warning.log(LOG, Level.WARN, "out of memory", text);
+        channel.close();
+    }
+
     /** Sends the reason for disconnecting and closes the connection after a short delay. Nothing is sent afterwards. */
     void goodbye(GoodbyeReason reason, String detail) {
         if (closing) {
@@ -166,14 +164,13 @@ final class ConnectionPublisher {
         channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void write(NodeFrame frame, long bytes) {
-        channel.write(frame).addListener(written -> {
-            if (waitingBytes.addAndGet(-bytes) >= 0) {
-                budget.subtract(bytes);
-            }
-            if (!written.isSuccess()) {
-                channel.close(); // otherwise the client would not notice that a message is missing
-            }
-        });
+    /** Returns the reserved bytes of a finished write. */
+    void onWritten(long bytes, boolean isSuccess) {
+        if (waitingBytes.addAndGet(-bytes) >= 0) {
+            budget.subtract(bytes);
+        }
+        if (!isSuccess) {
+            channel.close(); // otherwise the client would not notice that a message is missing
+        }
     }
 }

@@ -8,9 +8,9 @@ import io.dsfm.ratis.proto.SessionOpened;
 /**
  * Receives what the node sends to one client connection.
  *
- * <p>Threading: only the node's release thread calls {@link #onOutcome}, {@link #onSessionOpened} and {@link #flush};
- * any thread may call the other methods. No method blocks: messages are buffered up to a limit, beyond which the
- * connection is closed.
+ * <p>Threading: only the node's release thread passes outcomes and calls {@link #onSessionOpened}. It must call
+ * {@link #flush} afterwards, since buffered outcomes occupy pooled memory. Any thread may call the other methods. No
+ * method blocks: messages are buffered up to a limit, beyond which the connection is closed.
  */
 public interface OutcomeSink {
 
@@ -33,7 +33,7 @@ public interface OutcomeSink {
      *
      * @param output holds the reply and events from {@code offset} on, as encoded by {@code core.Output}
      */
-    default void onResult(
+    void onResult(
             long clientId,
             long sessionId,
             long requestNumber,
@@ -42,38 +42,10 @@ public interface OutcomeSink {
             long timestampNanos,
             boolean isProvisional,
             byte[] output,
-            int offset) {
-        java.nio.ByteBuffer in = java.nio.ByteBuffer.wrap(output).position(offset);
-        Outcome.Builder outcome = Outcome.newBuilder()
-                .setClientId(clientId)
-                .setSessionId(sessionId)
-                .setRequestNumber(requestNumber)
-                .setKind(io.dsfm.ratis.proto.OutcomeKind.EXECUTED)
-                .setIndex(index)
-                .setSequence(sequence)
-                .setTimestampNanos(timestampNanos)
-                .setProvisional(isProvisional)
-                .setReply(com.google.protobuf.ByteString.copyFrom(in, in.getInt()));
-        for (int left = in.getInt(); left > 0; left--) {
-            outcome.addEventsBuilder()
-                    .setType(in.getInt())
-                    .setPayload(com.google.protobuf.ByteString.copyFrom(in, in.getInt()));
-        }
-        onOutcome(outcome.build());
-    }
+            int offset);
 
     /** Accepts the confirmation of an executed request's provisional result, in order with the results. */
-    default void onConfirmed(long clientId, long sessionId, long requestNumber, long index, long sequence) {
-        onOutcome(Outcome.newBuilder()
-                .setClientId(clientId)
-                .setSessionId(sessionId)
-                .setRequestNumber(requestNumber)
-                .setKind(io.dsfm.ratis.proto.OutcomeKind.EXECUTED)
-                .setIndex(index)
-                .setSequence(sequence)
-                .setSettlement(io.dsfm.ratis.proto.Settlement.CONFIRMED)
-                .build());
-    }
+    void onConfirmed(long clientId, long sessionId, long requestNumber, long index, long sequence);
 
     /** Reports that a session requested on this connection is open. */
     void onSessionOpened(SessionOpened opened);

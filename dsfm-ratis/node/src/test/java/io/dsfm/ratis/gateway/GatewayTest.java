@@ -25,11 +25,14 @@ import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.WireProtocol;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -276,6 +279,49 @@ class GatewayTest {
             assertThat(client.read().getOutcomes().getOutcomesCount()).isEqualTo(100);
             assertThat(node.submitCalls).hasValue(1);
         }
+    }
+
+    @Test
+    void keepsTheOrderOfOrdinaryAndUnusualBatches() throws IOException {
+        try (RawClient client = connect(TIMEOUTS)) {
+            client.shakeHands();
+            ByteArrayOutputStream frames = new ByteArrayOutputStream();
+            for (int number = 1; number <= 4; number++) {
+                ClientFrame frame =
+                        batch(number).setReportProgress(number % 2 == 1).build();
+                new DataOutputStream(frames).writeInt(frame.getSerializedSize());
+                frame.writeTo(frames);
+            }
+            client.sendBytes(frames.toByteArray());
+
+            List<Long> numbers = new ArrayList<>();
+            while (numbers.size() < 4) {
+                client.read()
+                        .getOutcomes()
+                        .getOutcomesList()
+                        .forEach(outcome -> numbers.add(outcome.getRequestNumber()));
+            }
+            assertThat(numbers).containsExactly(1L, 2L, 3L, 4L);
+        }
+    }
+
+    @Test
+    void takesNoRequestBeforeTheHandshake() throws IOException {
+        try (RawClient client = connect(TIMEOUTS)) {
+            client.send(batch(1));
+
+            assertThat(client.goodbye()).isEqualTo(GoodbyeReason.UNSUPPORTED_PROTOCOL);
+            assertThat(node.submitCalls).hasValue(0);
+        }
+    }
+
+    private static ClientFrame.Builder batch(long number) {
+        return ClientFrame.newBuilder()
+                .setSubmit(SubmitBatch.newBuilder()
+                        .addRequests(Submit.newBuilder()
+                                .setClientId(5)
+                                .setSessionId(1)
+                                .setRequestNumber(number)));
     }
 
     @Test

@@ -14,7 +14,7 @@ import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.UncommittedTail;
-import io.dsfm.ratis.gateway.OutcomeSink;
+import io.dsfm.ratis.gateway.RecordingSink;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
@@ -26,7 +26,6 @@ import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.ResultPublisher;
 import io.dsfm.ratis.node.results.StreamAgent;
-import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
@@ -309,7 +308,7 @@ final class QueriesTest {
         }
     }
 
-    private final class Sink implements OutcomeSink {
+    private final class Sink extends RecordingSink {
 
         private final List<Outcome> outcomes = new ArrayList<>();
         private volatile long session;
@@ -334,15 +333,9 @@ final class QueriesTest {
         }
 
         @Override
-        public void flush() {}
-
-        @Override
         public void onRefused(Refusal refusal) {
             throw new AssertionError(refusal);
         }
-
-        @Override
-        public void onLeaderChanged(Leader leader) {}
     }
 
     private final class ModelLog implements EntryFeed.LogReader {

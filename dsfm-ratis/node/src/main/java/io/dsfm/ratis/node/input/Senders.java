@@ -23,7 +23,6 @@ final class Senders {
     private int slots;
 
     /** Records the sender of the next input; null if no client is waiting for it. */
-    @SuppressWarnings("ReferenceEquality") // a sink is a connection
     void add(@Nullable OutcomeSink sink) {
         if (slots == 0 || sinks[slots - 1] != sink) {
             if (slots == sinks.length) {

@@ -1,19 +1,24 @@
 package io.dsfm.ratis.node.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.gateway.RecordingSink;
+import io.dsfm.ratis.gateway.Requests;
 import io.dsfm.ratis.gateway.Submits;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.LogWriter;
@@ -21,9 +26,12 @@ import io.dsfm.ratis.node.release.Released;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.Submit;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +42,10 @@ final class InputPathTest implements LogWriter {
 
     private final ArrayDeque<CompletableFuture<Appended>> underWay = new ArrayDeque<>();
     private final RecordingSink sink = new RecordingSink();
+    private NodeConfig.Limits limits = NodeConfig.Limits.DEFAULT;
+    private boolean isLeader = true;
+    private boolean wasUrgent;
+    private Runnable afterProgress = () -> {};
     private long underWayBytes;
     private long lastIndex = 10;
     private long releasableIndex = Long.MAX_VALUE;
@@ -49,7 +61,7 @@ final class InputPathTest implements LogWriter {
 
     @Override
     public boolean isLeader() {
-        return true;
+        return isLeader;
     }
 
     @Override
@@ -59,7 +71,7 @@ final class InputPathTest implements LogWriter {
 
     @Override
     public boolean isLeaderReady() {
-        return true;
+        return isLeader;
     }
 
     @Override
@@ -68,6 +80,7 @@ final class InputPathTest implements LogWriter {
         underWay.add(appended);
         underWayBytes += entry.length;
         lastEntry = entry;
+        wasUrgent = isUrgent;
         lastIndex++;
         return appended;
     }
@@ -250,6 +263,130 @@ final class InputPathTest implements LogWriter {
                 .startsWith(new Input.ChangeKeyLimits(keyLimits));
     }
 
+    @Test
+    void aRequestReachesTheEntryWithAllItsFields() {
+        InputPath path = path();
+        Owner owner = new Owner(5, 6);
+        Submit keyed = input(7, 0).toBuilder()
+                .setSessionId(2)
+                .setAcknowledgedThrough(4)
+                .setInput(ByteString.copyFrom(new byte[] {8, 9}))
+                .setRelease(io.dsfm.ratis.proto.ReleaseLevel.COVERED)
+                .setIdempotencyKey("key")
+                .setKeyOwner("caller")
+                .build();
+        Submit skipped =
+                keyed.toBuilder().clearInput().setSkip(true).setReleaseValue(77).build();
+
+        path.offer(Submits.requests(keyed, skipped), 2, owner, sink);
+        path.doWork();
+
+        List<Input> expected = List.of(
+                new Input.Submit(1, 2, 7, 4, false, 0, 2, ReleaseLevel.COVERED, owner, RequestKey.of("caller", "key")),
+                new Input.Submit(1, 2, 7, 4, true, 0, 0, ReleaseLevel.LOCAL, owner));
+        assertThat(lastEntry)
+                .isEqualTo(InputBatch.of(1, 1, logTime, expected, new byte[] {8, 9})
+                        .bytes());
+        assertThat(wasUrgent).isTrue();
+        offer(path, input(8, 1));
+        path.doWork();
+        assertThat(wasUrgent).as("the next entry starts afresh").isFalse();
+    }
+
+    @Test
+    void oneReadIsSplitAtTheEntryLimitsAndCutAtTheQueueLimit() {
+        limits = new NodeConfig.Limits(1_000, 1_000, 2_048, 5, 4, 16, 1_024, 1, 1 << 16);
+        InputPath path = path();
+        Submit[] read = LongStream.rangeClosed(1, 20)
+                .mapToObj(number -> input(number, number <= 7 ? 1 : 600))
+                .toArray(Submit[]::new);
+
+        assertThat(path.offer(Submits.requests(read), read.length, Owner.NONE, sink))
+                .isEqualTo(16);
+        assertThat(path.offer(new Input.KeepAlive(1, 1), null)).isFalse();
+        assertThat(path.waiting()).isEqualTo(16);
+
+        List<Integer> sizes = new ArrayList<>();
+        List<Long> numbers = new ArrayList<>();
+        while (path.doWork()) {
+            assertThat(lastEntry.length).isLessThanOrEqualTo(2_048);
+            List<Input> inputs = InputBatchCodec.decode(1, 1, lastEntry).inputs();
+            sizes.add(inputs.size());
+            inputs.forEach(input -> numbers.add(((Input.Submit) input).requestNumber()));
+        }
+        assertThat(sizes).containsExactly(5, 4, 3, 3, 1);
+        assertThat(numbers).isSorted().doesNotHaveDuplicates().endsWith(16L);
+        assertThat(path.waiting()).isZero();
+    }
+
+    @Test
+    void theLeadersOwnInputsFitIntoAFullEntry() {
+        List<Input> own = List.of(
+                new Input.Running(1),
+                new Input.ChangeSettings(Settings.INITIAL),
+                new Input.FireTimers(1),
+                new Input.Checkpoint(1, 1),
+                new Input.ChangeKeyLimits(KeyLimits.INITIAL));
+
+        assertThat(InputBatch.of(1, 1, 1, own, new byte[0]).bytes().length)
+                .isLessThanOrEqualTo(InputQueue.LEADER_BYTES);
+    }
+
+    @Test
+    void theWaitingBytesAreBounded() {
+        InputPath path = path();
+        Submit[] read = new Submit[16];
+        Arrays.fill(read, input(1));
+        Requests requests = Submits.requests(read);
+        while (path.offer(requests, read.length, Owner.NONE, sink) > 0) {
+            assertThat((long) path.waiting() * INPUT_BYTES).isLessThanOrEqualTo(InputQueue.PAYLOAD_BYTES_MAX);
+        }
+
+        path.doWork();
+
+        assertThat(path.offer(requests, 1, Owner.NONE, sink)).isEqualTo(1);
+    }
+
+    @Test
+    void eachSenderHearsOfItsOwnRefusedInputsInOrder() {
+        InputPath path = path();
+        RecordingSink other = new RecordingSink();
+        level = progress(lastIndex, 1); // puts one of the leader's inputs first
+        path.offer(Submits.requests(input(1, 1), input(2, 1)), 2, Owner.NONE, sink);
+        path.offer(new Input.KeepAlive(3, 1), null);
+        path.offer(new Input.OpenSession(2, 9), other);
+        offer(path, input(3, 1));
+        path.doWork();
+        path.offer(Submits.requests(input(8, 1)), 1, Owner.NONE, other);
+        offer(path, input(4, 1));
+
+        underWay.remove().complete(new Appended(Fate.REFUSED, 0));
+        isLeader = false;
+        path.doWork();
+
+        assertThat(sink.refusals).extracting(Refusal::getRequestNumber).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(other.refusals)
+                .extracting(Refusal::getClientId, Refusal::getCorrelationId, Refusal::getRequestNumber)
+                .containsExactly(tuple(2L, 9L, 0L), tuple(1L, 0L, 8L));
+        assertThat(path.waiting()).isZero();
+    }
+
+    @Test
+    void anInputThatArrivesDuringAStepDoesNotPrecedeTheVersionMarker() {
+        InputPath path = path();
+        level = progress(lastIndex, 1);
+        afterProgress = () -> {
+            afterProgress = () -> {};
+            offer(path, input(1, 1));
+        };
+
+        path.drain();
+        path.drain();
+
+        assertThat(underWay).hasSize(1);
+        assertThat(versions()).containsExactly(new Input.Running(1));
+    }
+
     /** What the last entry says of versions. */
     private List<Input> versions() {
         return InputBatchCodec.decode(1, 1, lastEntry).inputs().stream()
@@ -263,7 +400,7 @@ final class InputPathTest implements LogWriter {
 
     private InputPath path() {
         return new InputPath(
-                NodeConfig.Limits.DEFAULT,
+                limits,
                 Settings.INITIAL,
                 keyLimits,
                 this,
@@ -275,6 +412,7 @@ final class InputPathTest implements LogWriter {
 
                     @Override
                     public Progress progress() {
+                        afterProgress.run();
                         return mostAdvanced;
                     }
 

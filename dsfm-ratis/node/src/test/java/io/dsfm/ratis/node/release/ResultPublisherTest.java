@@ -6,11 +6,9 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.gateway.OutcomeSink;
+import io.dsfm.ratis.gateway.RecordingSink;
 import io.dsfm.ratis.node.results.StreamAgent;
 import io.dsfm.ratis.proto.Outcome;
-import io.dsfm.ratis.proto.Refusal;
-import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.stream.Records;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,25 +21,13 @@ final class ResultPublisherTest {
     private final ResultPublisher publication =
             new ResultPublisher(new StreamAgent(NodeConfig.Stream.DEFAULT, Path.of("unused"), () -> 0L));
 
-    private static final class Sink implements OutcomeSink {
+    private static final class Sink extends RecordingSink {
         private final List<Long> clients = new ArrayList<>();
 
         @Override
         public void onOutcome(Outcome outcome) {
             clients.add(outcome.getClientId());
         }
-
-        @Override
-        public void onSessionOpened(SessionOpened opened) {}
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void onRefused(Refusal refusal) {}
-
-        @Override
-        public void onLeaderChanged(io.dsfm.ratis.proto.Leader leader) {}
     }
 
     /** A connection that goes after another has taken over one of its clients must not take that one along. */
