@@ -26,10 +26,15 @@ public final class ResultCodec {
 
     private static final int SEQUENCE_AT = PREFIX_BYTES;
     private static final int INDEX_AT = SEQUENCE_AT + 8;
+    private static final int TIMESTAMP_AT = SEQUENCE_AT + 16;
     private static final int CLIENT_AT = SEQUENCE_AT + 24;
+    private static final int NUMBER_AT = SEQUENCE_AT + 32;
     private static final int CHAIN_AT = SEQUENCE_AT + 40;
     /** The offset of the reply's length. */
     static final int REPLY_AT = SEQUENCE_AT + 48;
+
+    /** The size of the fields that precede the reply and the events. */
+    public static final int HEADER_BYTES = REPLY_AT;
 
     private static final int SMALLEST_BODY_BYTES = 48 + 8;
 
@@ -55,28 +60,48 @@ public final class ResultCodec {
             long chainDigest,
             byte[] output,
             int resultBytes) {
-        ByteBuffer record = ByteBuffer.allocate(REPLY_AT + resultBytes);
-        record.position(PREFIX_BYTES);
-        record.putLong(sequence)
-                .putLong(index)
-                .putLong(timestampNanos)
-                .putLong(clientId)
-                .putLong(number)
-                .putLong(chainDigest)
-                .put(output, 0, resultBytes);
-        return seal(record.array());
+        byte[] record = new byte[HEADER_BYTES + resultBytes];
+        System.arraycopy(output, 0, record, HEADER_BYTES, resultBytes);
+        writeHeader(record, record.length, sequence, index, timestampNanos, clientId, number, chainDigest);
+        return record;
+    }
+
+    /**
+     * Completes a record in the first {@code sizeBytes} of an array. Its reply and events must already be in place, from
+     * {@link #HEADER_BYTES} on.
+     */
+    public static void writeHeader(
+            byte[] record,
+            int sizeBytes,
+            long sequence,
+            long index,
+            long timestampNanos,
+            long clientId,
+            long number,
+            long chainDigest) {
+        LONGS.set(record, SEQUENCE_AT, sequence);
+        LONGS.set(record, INDEX_AT, index);
+        LONGS.set(record, TIMESTAMP_AT, timestampNanos);
+        LONGS.set(record, CLIENT_AT, clientId);
+        LONGS.set(record, NUMBER_AT, number);
+        LONGS.set(record, CHAIN_AT, chainDigest);
+        seal(record, sizeBytes);
     }
 
     /** Fills in the length and checksum. */
     static byte[] seal(byte[] record) {
-        INTS.set(record, 0, record.length - PREFIX_BYTES);
-        INTS.set(record, Integer.BYTES, crc(record));
+        seal(record, record.length);
         return record;
     }
 
-    private static int crc(byte[] record) {
+    private static void seal(byte[] record, int sizeBytes) {
+        INTS.set(record, 0, sizeBytes - PREFIX_BYTES);
+        INTS.set(record, Integer.BYTES, crc(record, sizeBytes));
+    }
+
+    private static int crc(byte[] record, int sizeBytes) {
         CRC32C crc = new CRC32C();
-        crc.update(record, PREFIX_BYTES, record.length - PREFIX_BYTES);
+        crc.update(record, PREFIX_BYTES, sizeBytes - PREFIX_BYTES);
         return (int) crc.getValue();
     }
 
@@ -91,7 +116,7 @@ public final class ResultCodec {
         ByteBuffer bytes = ByteBuffer.wrap(record);
         return record.length >= PREFIX_BYTES + SMALLEST_BODY_BYTES
                 && sizeBytes(bytes, 0) == record.length
-                && bytes.getInt(4) == crc(record);
+                && bytes.getInt(4) == crc(record, record.length);
     }
 
     /** Returns the sequence of a valid record. */

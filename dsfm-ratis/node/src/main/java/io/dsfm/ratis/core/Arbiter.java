@@ -35,7 +35,10 @@ public class Arbiter {
     private static final int AVERAGED = 16;
 
     private final DisputePolicy disputePolicy;
-    private final ArbiterEffects effects;
+    private final ResultMerger effects;
+    /** Whether there is only one instance, and its outcomes need no second one. */
+    private final boolean isAlone;
+
     private final OutcomeRing ring;
     private final boolean[] isTrusted;
     /** By instance: the position of its last outcome. */
@@ -73,7 +76,8 @@ public class Arbiter {
     public Arbiter(
             int instances, int leadMax, ReleasePolicy policy, DisputePolicy disputePolicy, ArbiterEffects effects) {
         this.disputePolicy = disputePolicy;
-        this.effects = effects;
+        this.effects = new ResultMerger(effects);
+        isAlone = instances == 1 && ReleasePolicy.instancesNeeded(policy) == 1;
         ring = new OutcomeRing(instances, leadMax);
         isTrusted = new boolean[instances];
         Arrays.fill(isTrusted, true);
@@ -105,22 +109,44 @@ public class Arbiter {
     }
 
     /**
-     * Accepts an instance's next outcome. Drops it if the instance is quarantined, or if its entry was truncated and
+     * Accepts an instance's next outcomes. Drops them if the instance is quarantined, or if their entry was truncated and
      * the instance has not rolled back yet.
      *
      * @param nowNanos arrival time on a monotonic clock
      */
-    public void offer(int instance, Outcome outcome, long nowNanos) {
-        if (!isTrusted[instance] || isTruncated(instance, outcome)) {
+    public void offer(int instance, OutcomeRun run, long nowNanos) {
+        if (!isTrusted[instance] || isTruncated(instance, run)) {
             return;
         }
-        long position = outcome.position();
-        if (position != offered[instance] + 1) {
+        if (run.firstPosition() != offered[instance] + 1) {
             throw new IllegalStateException("an instance's outcomes have a gap: instance=" + instance + ", position="
-                    + position + ", expected=" + (offered[instance] + 1));
+                    + run.firstPosition() + ", expected=" + (offered[instance] + 1));
         }
-        if (!weighFallbacks(instance, outcome)) {
-            decide();
+        if (isAlone && !run.isFallback() && offered[instance] == highest && discarded == highest) {
+            acceptUncontested(run);
+            return;
+        }
+        for (long position = run.firstPosition(); position <= run.lastPosition() && isTrusted[instance]; position++) {
+            offer(instance, run, position, nowNanos);
+        }
+        effects.flush();
+    }
+
+    /** Decides a whole run in one step, since there is nothing to compare it with and nothing is waiting. */
+    private void acceptUncontested(OutcomeRun run) {
+        offered[0] = run.lastPosition();
+        highest = run.lastPosition();
+        decided = highest;
+        discarded = highest;
+        isCatchingUp[0] = false;
+        history.add(run);
+        chooser.countUncontested(run);
+        effects.first(run);
+    }
+
+    private void offer(int instance, OutcomeRun outcome, long position, long nowNanos) {
+        if (!weighFallbacks(instance, outcome, position)) {
+            advance();
             return;
         }
         offered[instance]++;
@@ -138,14 +164,13 @@ public class Arbiter {
             return;
         }
         outcomes.add(instance, outcome);
-        Response response = outcome.response();
-        outputBytes += ((response == null ? 0 : response.output().length) - outputBytes) / AVERAGED;
+        outputBytes += (outcome.outputBytesAt(position) - outputBytes) / AVERAGED;
         chooser.count(outcomes, instance, outcome, nowNanos);
         if (outcome.isFallback() && position > decided) {
-            effects.onFallback(outcome);
+            effects.onFallback(outcome.at(position));
         }
         compare(outcomes, instance, outcome);
-        decide();
+        advance();
         discardCompared();
     }
 
@@ -155,16 +180,16 @@ public class Arbiter {
      *
      * @return whether the instance is still trusted
      */
-    private boolean weighFallbacks(int instance, Outcome outcome) {
-        OutcomeSet outcomes = ring.at(outcome.position());
+    private boolean weighFallbacks(int instance, OutcomeRun outcome, long position) {
+        OutcomeSet outcomes = ring.at(position);
         if (outcome.isFallback()) {
-            Outcome first = outcomes.firstOutcome(isTrusted);
-            if (hasSucceeded(outcome) || first != null && !first.isFallback()) {
+            OutcomeRun first = outcomes.firstOutcome(isTrusted);
+            if (hasSucceeded(outcome.at(position)) || first != null && !first.isFallback()) {
                 quarantine(instance, QuarantineReason.FAILED);
             }
-        } else if (outcome.position() > decided) {
+        } else if (position > decided) {
             quarantineFallbacks(outcomes);
-        } else if (history.isFallback(outcome.position())) {
+        } else if (history.isFallback(position)) {
             quarantine(instance, QuarantineReason.DISAGREED);
         }
         return isTrusted[instance];
@@ -216,7 +241,7 @@ public class Arbiter {
     }
 
     /** Whether the outcome belongs to a truncated entry that the instance has not rolled back yet. */
-    boolean isTruncated(int instance, Outcome outcome) {
+    boolean isTruncated(int instance, OutcomeRun outcome) {
         return outcome.logIndex() > truncations.limitOf(instance);
     }
 
@@ -244,11 +269,12 @@ public class Arbiter {
         return false;
     }
 
-    private void compare(OutcomeSet outcomes, int instance, Outcome outcome) {
+    private void compare(OutcomeSet outcomes, int instance, OutcomeRun outcome) {
+        long position = outcomes.position;
         int first = outcomes.firstExcept(instance);
-        Outcome other = first < 0 ? null : outcomes.byInstance[first];
-        if (other != null && !other.agreesWith(outcome)) {
-            effects.divergence(DivergenceReport.of(first, other, instance, outcome));
+        OutcomeRun other = first < 0 ? null : outcomes.byInstance[first];
+        if (other != null && !OutcomeRun.agree(other, outcome, position)) {
+            effects.divergence(DivergenceReport.of(first, other.at(position), instance, outcome.at(position)));
             setDisputed(outcomes, true);
         }
         if (outcomes.isDisputed) {
@@ -295,30 +321,38 @@ public class Arbiter {
     }
 
     private void quarantineOthers(OutcomeSet outcomes, int right) {
-        Outcome outcome = outcomes.byInstance[right];
+        OutcomeRun outcome = outcomes.byInstance[right];
         for (int i = 0; i < offered.length; i++) {
-            Outcome other = outcomes.byInstance[i];
-            if (isTrusted[i] && outcome != null && other != null && !outcome.agreesWith(other)) {
+            OutcomeRun other = outcomes.byInstance[i];
+            if (isTrusted[i]
+                    && outcome != null
+                    && other != null
+                    && !OutcomeRun.agree(outcome, other, outcomes.position)) {
                 quarantine(i, QuarantineReason.DISAGREED);
             }
         }
     }
 
     private void decide() {
+        advance();
+        effects.flush();
+    }
+
+    private void advance() {
         while (decided < highest) {
             OutcomeSet outcomes = ring.at(decided + 1);
             if (outcomes.position != decided + 1 || !isPastFallback(outcomes) || disputes > 0) {
                 return;
             }
             int chosen = chooser.choose(outcomes);
-            Outcome outcome = chosen < 0 ? null : outcomes.byInstance[chosen];
+            OutcomeRun outcome = chosen < 0 ? null : outcomes.byInstance[chosen];
             if (outcome == null) {
                 return;
             }
             decided++;
-            history.add(outcome);
+            history.add(outcome, decided);
             chooser.onDecided(decided);
-            effects.first(outcome);
+            effects.add(outcome, decided);
         }
     }
 
@@ -459,9 +493,9 @@ public class Arbiter {
     public boolean isContradicted(long position, long chainDigest) {
         OutcomeSet outcomes = ring.at(position);
         for (int i = 0; i < offered.length && outcomes.position == position; i++) {
-            Outcome outcome = outcomes.byInstance[i];
+            OutcomeRun outcome = outcomes.byInstance[i];
             if (isTrusted[i] && outcome != null) {
-                return outcome.chainDigest() != chainDigest;
+                return outcome.chainDigestAt(position) != chainDigest;
             }
         }
         return false;

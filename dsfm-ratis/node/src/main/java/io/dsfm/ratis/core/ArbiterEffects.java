@@ -3,8 +3,8 @@ package io.dsfm.ratis.core;
 /** Receives an {@link Arbiter}'s decisions. Called synchronously from the arbiter's methods, in order. */
 public interface ArbiterEffects {
 
-    /** Delivers the outcome chosen as the result, once per position and in position order. */
-    void first(Outcome outcome);
+    /** Delivers the outcomes chosen as results, once per position and in position order. */
+    void first(OutcomeRun results);
 
     /** Reports that two instances disagree. */
     void divergence(Divergence divergence);

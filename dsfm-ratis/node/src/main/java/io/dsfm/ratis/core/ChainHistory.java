@@ -36,7 +36,12 @@ final class ChainHistory {
 
     /** Appends an output and returns the digest of that output alone. */
     long append(long sequence, byte[] output) {
-        long digest = Digest64.of(output);
+        return append(sequence, output, output.length);
+    }
+
+    /** Like {@link #append(long, byte[])}, for an output in the first {@code length} bytes of an array. */
+    long append(long sequence, byte[] output, int length) {
+        long digest = Digest64.append(Digest64.EMPTY, output, 0, length);
         last = Digest64.append(last, digest);
         this.sequence = sequence;
         digests[(int) (sequence & CAPACITY - 1)] = last;

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +23,7 @@ final class InputExecutor {
     private final KeyTable keys;
     private final TimerTable timers;
     private final Output output;
+    private final ResultWriter results;
     private final Supplier<Settings> settings;
     /** Returns the state digest if one is due at the current sequence, otherwise 0. */
     private final LongSupplier dueDigest;
@@ -45,49 +45,61 @@ final class InputExecutor {
         this.keys = keys;
         this.timers = timers;
         this.output = output;
+        this.results = new ResultWriter(cursor);
         this.settings = settings;
         this.dueDigest = dueDigest;
     }
 
+    /** Starts an entry. */
+    void onEntry() {
+        results.endRun();
+    }
+
     /**
-     * Announces the batch's inputs from offset {@code from} up to the next input that could affect later ones.
+     * Announces the inputs from the reader's current one up to the next input that could affect later ones.
      *
-     * @return the offset after the last input examined
+     * @return the number of inputs examined, at least 1
      */
-    int announce(PipelinedMachine machine, InputBatch batch, int from, long throughSequence) {
+    int announce(PipelinedMachine machine, InputReader current, byte[] bytes, long throughSequence) {
         sessions.beginAnnouncement();
         announcedKeys.clear();
         long next = cursor.sequence();
-        int offset = from;
-        for (; offset < batch.inputs().size() && next < throughSequence; offset++) {
-            Input input = batch.inputs().get(offset);
-            if (input instanceof Input.Submit submit) {
-                RequestKey key = submit.key();
-                if (key != null && !announcedKeys.isEmpty() && !hasRoomAfterAnnounced()) {
-                    break; // whether it is executed may depend on the size of the earlier outputs
+        int count = 0;
+        for (InputReader ahead = current.fork(); next < throughSequence && ahead.next(); count++) {
+            if (!ahead.isSubmit()) {
+                if (affectsLaterInputs(ahead.input())) {
+                    break;
                 }
-                if (sessions.announce(submit) && !submit.skip() && (key == null || announce(key))) {
-                    next++;
-                    machine.announce(
-                            cursor.index(),
-                            next,
-                            cursor.timestampNanos(),
-                            submit.clientId(),
-                            batch.bytes(),
-                            submit.offset(),
-                            submit.length(),
-                            cursor.isReplay());
-                    if (next % settings.get().digestInterval() == 0) {
-                        return offset + 1; // a digest may follow
-                    }
+                continue;
+            }
+            RequestKey key = ahead.key();
+            if (key != null && !announcedKeys.isEmpty() && !hasRoomAfterAnnounced()) {
+                break; // whether it is executed may depend on the size of the earlier outputs
+            }
+            if (sessions.announce(ahead) && !ahead.skip() && (key == null || announce(key))) {
+                next++;
+                machine.announce(
+                        cursor.index(),
+                        next,
+                        cursor.timestampNanos(),
+                        ahead.clientId(),
+                        bytes,
+                        ahead.offset(),
+                        ahead.length(),
+                        cursor.isReplay());
+                if (next % settings.get().digestInterval() == 0) {
+                    return count + 1; // a digest may follow
                 }
-            } else if (!(input instanceof Input.KeepAlive
-                    || input instanceof Input.Checkpoint
-                    || input instanceof Input.Running && cursor.sequence() > 0 && !slot.isUnsettled())) {
-                break; // may change sessions, settings or the machine, or fire timers
             }
         }
-        return Math.max(offset, from + 1);
+        return Math.max(count, 1);
+    }
+
+    /** Whether an input may change sessions, settings or the machine, or fire timers. */
+    private boolean affectsLaterInputs(Input input) {
+        return !(input instanceof Input.KeepAlive
+                || input instanceof Input.Checkpoint
+                || input instanceof Input.Running && cursor.sequence() > 0 && !slot.isUnsettled());
     }
 
     /** Predicts whether the next input with this key will be executed. */
@@ -100,8 +112,23 @@ final class InputExecutor {
         return keys.room() > announcedKeys.size() * (KeyTable.KEY_BYTES + output.encodedBytesMax());
     }
 
-    Outcome submit(Input.Submit submit, byte[] bytes, ByteBuffer view) {
+    /** Executes the reader's current request, unless it is rejected or a retry. */
+    void submit(InputReader submit, byte[] bytes, ByteBuffer view, OutcomeListener listener) {
         Session session = sessions.find(submit.clientId());
+        long inputDigest = submit.skip() ? 0 : Digest64.append(Digest64.EMPTY, bytes, submit.offset(), submit.length());
+        Outcome other = screen(submit, session, inputDigest);
+        if (other != null) {
+            listener.onOutcome(other);
+        } else {
+            cursor.nextInput(submit.clientId());
+            output.begin(true);
+            slot.execute(cursor, view.slice(submit.offset(), submit.length()), output);
+            onExecuted(submit, Objects.requireNonNull(session), inputDigest, listener);
+        }
+    }
+
+    /** Renews the session, and returns the request's outcome, or null if the state machine has to execute it. */
+    private @Nullable Outcome screen(InputReader submit, @Nullable Session session, long inputDigest) {
         if (session == null) {
             return rejected(OutcomeKind.SESSION_EXPIRED, submit, 0);
         }
@@ -119,7 +146,6 @@ final class InputExecutor {
         if (number > session.lastNumber + 1) {
             return rejected(OutcomeKind.OUT_OF_ORDER, submit, session.lastNumber + 1);
         }
-        long inputDigest = submit.skip() ? 0 : Digest64.append(Digest64.EMPTY, bytes, submit.offset(), submit.length());
         if (number <= session.lastNumber) {
             return repeated(submit, session.responses.find(number), inputDigest);
         }
@@ -137,12 +163,40 @@ final class InputExecutor {
                 return consumed(refusal, submit, session, skipped(number, refusal));
             }
         }
-        cursor.nextInput(submit.clientId());
-        output.begin(true);
-        byte[] encoded = slot.execute(cursor, view.slice(submit.offset(), submit.length()), output);
+        return null;
+    }
+
+    private void onExecuted(InputReader submit, Session session, long inputDigest, OutcomeListener listener) {
+        if (!output.isSmall() || output.failure() != null || submit.key() != null) {
+            listener.onOutcome(executed(submit, session, inputDigest));
+            return;
+        }
+        long outputDigest = cursor.chain.append(cursor.sequence(), output.encoded(), output.encodedBytes());
+        sessions.recordExecuted(session, cursor, inputDigest, outputDigest, output, settings.get());
+        if (cursor.sequence() % settings.get().digestInterval() == 0) { // may carry a state digest
+            Response response = Objects.requireNonNull(session.responses.find(submit.requestNumber()));
+            listener.onOutcome(responded(OutcomeKind.EXECUTED, submit, response));
+        } else {
+            long position = cursor.nextOutcome();
+            listener.onResult(
+                    results.append(submit, inputDigest, outputDigest, output.encoded(), output.encodedBytes()),
+                    position);
+        }
+    }
+
+    /** Builds the outcome of an executed request whose result is not {@linkplain ResultRun ordinary}. */
+    private Outcome executed(InputReader submit, Session session, long inputDigest) {
+        byte[] encoded = output.toByteArray();
         long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
         Response response = new Response(
-                number, cursor.index(), cursor.sequence(), cursor.timestampNanos(), inputDigest, outputDigest, encoded);
+                submit.requestNumber(),
+                cursor.index(),
+                cursor.sequence(),
+                cursor.timestampNanos(),
+                inputDigest,
+                outputDigest,
+                encoded);
+        RequestKey key = submit.key();
         if (key != null) {
             keys.add(key, response);
         }
@@ -155,12 +209,12 @@ final class InputExecutor {
     }
 
     /** Consumes the request's number, and caches the response for a resend within the session. */
-    private Outcome consumed(OutcomeKind kind, Input.Submit submit, Session session, Response response) {
+    private Outcome consumed(OutcomeKind kind, InputReader submit, Session session, Response response) {
         sessions.record(session, response, settings.get());
         return responded(kind, submit, response);
     }
 
-    private Outcome repeated(Input.Submit submit, @Nullable Response response, long inputDigest) {
+    private Outcome repeated(InputReader submit, @Nullable Response response, long inputDigest) {
         if (response == null) {
             return rejected(OutcomeKind.ANSWER_FORGOTTEN, submit, 0);
         }
@@ -212,7 +266,7 @@ final class InputExecutor {
         }
     }
 
-    void fireTimers(int limit, Consumer<Outcome> outcomes) {
+    void fireTimers(int limit, OutcomeListener listener) {
         for (int fired = 0; fired < limit; fired++) {
             TimerTable.Timer timer = timers.pollDue(cursor.timestampNanos());
             if (timer == null) {
@@ -230,7 +284,7 @@ final class InputExecutor {
                     0,
                     outputDigest,
                     encoded);
-            outcomes.accept(outcome(
+            listener.onOutcome(outcome(
                     OutcomeKind.TIMER_FIRED,
                     InputContext.NO_CLIENT,
                     0,
@@ -243,7 +297,7 @@ final class InputExecutor {
         }
     }
 
-    private Outcome responded(OutcomeKind kind, Input.Submit submit, Response response) {
+    private Outcome responded(OutcomeKind kind, InputReader submit, Response response) {
         return outcome(
                 kind,
                 submit.clientId(),
@@ -256,7 +310,7 @@ final class InputExecutor {
                 submit.owner());
     }
 
-    private Outcome rejected(OutcomeKind kind, Input.Submit submit, long detail) {
+    private Outcome rejected(OutcomeKind kind, InputReader submit, long detail) {
         return outcome(
                 kind,
                 submit.clientId(),
@@ -279,6 +333,7 @@ final class InputExecutor {
             @Nullable Response response,
             ReleaseLevel level,
             Owner owner) {
+        results.endRun();
         boolean isNew = kind == OutcomeKind.EXECUTED || kind == OutcomeKind.TIMER_FIRED;
         return new Outcome(
                 kind,

@@ -199,11 +199,6 @@ public final class InputReader {
         return timestampNanos;
     }
 
-    /** Returns the number of inputs after the current one. */
-    int remaining() {
-        return remaining;
-    }
-
     /** Returns the current input as an object. */
     public Input input() {
         return other != null

@@ -15,8 +15,8 @@ final class LeadTimes {
     private long wins;
     private long duplicates;
 
-    void onWin() {
-        wins++;
+    void onWins(int count) {
+        wins += count;
     }
 
     void onDuplicate() {

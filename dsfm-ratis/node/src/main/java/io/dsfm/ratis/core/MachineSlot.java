@@ -229,11 +229,11 @@ final class MachineSlot {
         }
     }
 
-    /** Executes an input and returns the encoded output. */
-    byte[] execute(InputContext context, ByteBuffer input, Output output) {
+    /** Executes an input and finishes its output. */
+    void execute(InputContext context, ByteBuffer input, Output output) {
         try {
             machine.execute(context, input, output);
-            return output.end();
+            output.finish();
         } catch (MachineLostException e) {
             throw e;
         } catch (Throwable e) {

@@ -37,11 +37,56 @@ public record Outcome(
         long stateDigest,
         ReleaseLevel level,
         Owner owner,
-        boolean isFallback) {
+        boolean isFallback)
+        implements OutcomeRun {
 
-    /** Whether the state machine executed an input, which adds a result to the sequence. */
-    public boolean isNewResult() {
-        return kind == OutcomeKind.EXECUTED || kind == OutcomeKind.TIMER_FIRED;
+    @Override
+    public long firstPosition() {
+        return position;
+    }
+
+    @Override
+    public long lastPosition() {
+        return position;
+    }
+
+    @Override
+    public long executedIndex() {
+        return response == null ? logIndex : Math.min(response.index(), logIndex);
+    }
+
+    @Override
+    public long sequenceAt(long at) {
+        return response == null ? 0 : response.sequence();
+    }
+
+    @Override
+    public long chainDigestAt(long at) {
+        return chainDigest;
+    }
+
+    @Override
+    public int outputBytesAt(long at) {
+        return outputBytes();
+    }
+
+    @Override
+    public int outputBytes() {
+        return response == null ? 0 : response.output().length;
+    }
+
+    @Override
+    public Outcome at(long at) {
+        return slice(at, at);
+    }
+
+    @Override
+    public Outcome slice(long from, long through) {
+        if (from != position || through != position) {
+            throw new IllegalArgumentException(
+                    "invalid range of outcomes: from=" + from + ", through=" + through + ", accepted: " + position);
+        }
+        return this;
     }
 
     /** Whether two instances produced the same outcome, judged by digest. */

@@ -28,7 +28,7 @@ final class OutcomeChooser {
     }
 
     /** Scores an outcome that was just added to its set. */
-    void count(OutcomeSet outcomes, int instance, Outcome outcome, long nowNanos) {
+    void count(OutcomeSet outcomes, int instance, OutcomeRun outcome, long nowNanos) {
         if (outcomes.count == 1) {
             windowWins[instance]++;
         }
@@ -36,13 +36,20 @@ final class OutcomeChooser {
             return;
         }
         if (outcomes.count == 1) {
-            leadTimes[instance].onWin();
+            leadTimes[instance].onWins(1);
             return;
         }
         leadTimes[instance].onDuplicate();
         int first = outcomes.firstExcept(instance);
         if (outcomes.count == 2 && first >= 0) {
             leadTimes[first].onLead(nowNanos - outcomes.firstNanos);
+        }
+    }
+
+    /** Scores the outcomes of a node's only instance. */
+    void countUncontested(OutcomeRun run) {
+        if (run.isNewResult()) {
+            leadTimes[0].onWins(run.size());
         }
     }
 

@@ -11,7 +11,8 @@ final class OutcomeSet {
     /** Arrival time of the first outcome. */
     long firstNanos;
 
-    final @Nullable Outcome[] byInstance;
+    /** By instance: the run that contains its outcome. */
+    final @Nullable OutcomeRun[] byInstance;
     /** By instance: arrival order from 1, or 0 if its outcome has not arrived. */
     final int[] arrival;
     /** Number of arrivals. Outcomes of a quarantined instance stay until it is rebuilt. */
@@ -24,7 +25,7 @@ final class OutcomeSet {
     private boolean hasFallback;
 
     OutcomeSet(int instances) {
-        byInstance = new Outcome[instances];
+        byInstance = new OutcomeRun[instances];
         arrival = new int[instances];
     }
 
@@ -44,7 +45,7 @@ final class OutcomeSet {
         Arrays.fill(arrival, 0);
     }
 
-    void add(int instance, Outcome outcome) {
+    void add(int instance, OutcomeRun outcome) {
         byInstance[instance] = outcome;
         arrival[instance] = ++count;
         hasFallback |= outcome.isFallback();
@@ -81,20 +82,20 @@ final class OutcomeSet {
     /** Returns the first trusted outcome if it is a fallback. The other trusted outcomes then are too. */
     @Nullable
     Outcome fallback(boolean[] isTrusted) {
-        Outcome first = hasFallback ? firstOutcome(isTrusted) : null;
-        return first != null && first.isFallback() ? first : null;
+        OutcomeRun first = hasFallback ? firstOutcome(isTrusted) : null;
+        return first != null && first.isFallback() ? first.at(position) : null;
     }
 
     /** Returns the outcome of the trusted instance that arrived first, or null. */
     @Nullable
-    Outcome firstOutcome(boolean[] isTrusted) {
+    OutcomeRun firstOutcome(boolean[] isTrusted) {
         int first = first(isTrusted);
         return first < 0 ? null : byInstance[first];
     }
 
     /** Returns the index of the entry that contains the input. */
     long logIndex() {
-        for (Outcome outcome : byInstance) {
+        for (OutcomeRun outcome : byInstance) {
             if (outcome != null) {
                 return outcome.logIndex();
             }
@@ -104,11 +105,11 @@ final class OutcomeSet {
 
     /** Counts the trusted instances whose outcome equals that of {@code instance}. */
     int agreeing(int instance, boolean[] isTrusted) {
-        Outcome outcome = byInstance[instance];
+        OutcomeRun outcome = byInstance[instance];
         int agreeing = 0;
         for (int i = 0; i < byInstance.length; i++) {
-            Outcome other = byInstance[i];
-            if (isTrusted[i] && other != null && outcome != null && outcome.agreesWith(other)) {
+            OutcomeRun other = byInstance[i];
+            if (isTrusted[i] && other != null && outcome != null && OutcomeRun.agree(outcome, other, position)) {
                 agreeing++;
             }
         }

@@ -1,7 +1,10 @@
 package io.dsfm.ratis.core;
 
 import io.dsfm.statemachine.Outputs;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,12 +44,15 @@ public final class Output implements Outputs {
     static final byte SCHEDULE = 1;
     private static final byte CANCEL = 2;
     private static final int NO_REPLY = -1;
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private final int bytesMax;
     private final Timers timers;
     private ByteBuffer events = ByteBuffer.allocate(512);
     private ByteBuffer timerOperations = ByteBuffer.allocate(64);
     private byte[] reply = new byte[256];
+    private final byte[] small = new byte[ResultRun.OUTPUT_BYTES_MAX];
+    private int encodedBytes;
     private int replyLength;
     private int eventCount;
     private int timerCount;
@@ -150,6 +156,12 @@ public final class Output implements Outputs {
 
     /** Ends the input and returns the encoded output. */
     public byte[] end() {
+        finish();
+        return toByteArray();
+    }
+
+    /** Ends the input. */
+    void finish() {
         isOpen = false;
         if (misuse != null) {
             throw new IllegalStateException(
@@ -159,16 +171,45 @@ public final class Output implements Outputs {
         if (isReplyDue && replyLength == NO_REPLY) {
             throw new IllegalStateException("no reply to an input: exactly one is required");
         }
-        int length = Math.max(replyLength, 0);
-        byte[] encoded = new byte[12 + length + events.position() + timerOperations.position()];
-        ByteBuffer.wrap(encoded)
-                .putInt(length)
-                .put(reply, 0, length)
-                .putInt(eventCount)
-                .put(events.array(), 0, events.position())
-                .putInt(timerCount)
-                .put(timerOperations.array(), 0, timerOperations.position());
+        encodedBytes = 3 * Integer.BYTES + Math.max(replyLength, 0) + events.position() + timerOperations.position();
+        if (isSmall()) {
+            encodeInto(small);
+        }
+    }
+
+    /** Whether the last output fits into a {@link ResultRun}. */
+    boolean isSmall() {
+        return encodedBytes <= small.length;
+    }
+
+    /** Returns a reused array that starts with the last output, which must be {@linkplain #isSmall small}. */
+    byte[] encoded() {
+        return small;
+    }
+
+    int encodedBytes() {
+        return encodedBytes;
+    }
+
+    /** Returns the last output in an array of its own. */
+    byte[] toByteArray() {
+        byte[] encoded = new byte[encodedBytes];
+        encodeInto(encoded);
         return encoded;
+    }
+
+    private void encodeInto(byte[] target) {
+        int length = Math.max(replyLength, 0);
+        int at = put(target, 0, length, reply, length);
+        at = put(target, at, eventCount, events.array(), events.position());
+        put(target, at, timerCount, timerOperations.array(), timerOperations.position());
+    }
+
+    /** Writes a count and the bytes that follow it, and returns the offset after them. */
+    private static int put(byte[] target, int at, int count, byte[] bytes, int length) {
+        INTS.set(target, at, count);
+        System.arraycopy(bytes, 0, target, at + Integer.BYTES, length);
+        return at + Integer.BYTES + length;
     }
 
     private void requireWithinLimit(long more) {

@@ -29,13 +29,18 @@ public final class OutputReader {
 
     /** Returns the length of the prefix that holds the reply and the events, without the timer operations. */
     public static int resultBytes(byte[] encoded) {
-        int at = 4 + (int) INTS.get(encoded, 0);
+        return resultBytes(encoded, 0);
+    }
+
+    /** Like {@link #resultBytes(byte[])}, for an output that starts at {@code offset}. */
+    public static int resultBytes(byte[] encoded, int offset) {
+        int at = offset + 4 + (int) INTS.get(encoded, offset);
         int events = (int) INTS.get(encoded, at);
         at += 4;
         for (int i = 0; i < events; i++) {
             at += 8 + (int) INTS.get(encoded, at + 4);
         }
-        return at;
+        return at - offset;
     }
 
     /** Returns the reply, which is empty for a timer. */

@@ -4,15 +4,15 @@ package io.dsfm.ratis.core;
 public interface ReleaseEffects {
 
     /**
-     * Releases a result. Each position is released once and in order, unless it is revoked and then reused.
+     * Releases results. Each position is released once and in order, unless it is revoked and then reused.
      *
-     * @param isProvisional whether the result can still be revoked; {@link #confirm}, {@link #revoke} or
+     * @param isProvisional whether the results can still be revoked; {@link #confirm}, {@link #revoke} or
      *     {@link #abandon} then follows
      */
-    void release(Outcome outcome, boolean isProvisional);
+    void release(OutcomeRun run, boolean isProvisional);
 
-    /** Confirms a provisional result whose entry has committed. Called in position order. */
-    void confirm(Outcome outcome);
+    /** Confirms provisional results whose entry has committed. Called in position order. */
+    void confirm(OutcomeRun run);
 
     /**
      * Revokes a released result whose entry was truncated. Called in reverse position order.
@@ -29,8 +29,8 @@ public interface ReleaseEffects {
     void abandon(Outcome outcome);
 
     /**
-     * Reports that a released outcome has committed and is final. Called once per outcome, in position order, after all
+     * Reports that released outcomes have committed and are final. Called once per outcome, in position order, after all
      * other calls for that outcome. Outcomes skipped by restoring a snapshot are not reported.
      */
-    void committed(Outcome outcome);
+    void committed(OutcomeRun run);
 }

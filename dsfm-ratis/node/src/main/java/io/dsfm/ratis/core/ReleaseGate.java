@@ -20,26 +20,20 @@ import org.jspecify.annotations.Nullable;
  */
 public class ReleaseGate {
 
-    /** An outcome with its release level and release state. */
+    /** A run of outcomes with its release level and release state. */
     static final class Held {
-        private final Outcome outcome;
+        private final OutcomeRun run;
         private final ReleaseLevel level;
         private boolean isProvisional;
         private boolean isCommitReported;
 
-        Held(Outcome outcome, ReleaseLevel level) {
-            this.outcome = outcome;
+        Held(OutcomeRun run, ReleaseLevel level) {
+            this.run = run;
             this.level = level;
         }
 
-        /** Returns the index of the entry that produced the response, which for a retry is an earlier entry. */
-        long executedIndex() {
-            Response response = outcome.response();
-            return response == null ? outcome.logIndex() : Math.min(response.index(), outcome.logIndex());
-        }
-
         boolean isToBeSettled() {
-            return isProvisional && executedIndex() == outcome.logIndex();
+            return isProvisional && run.executedIndex() == run.logIndex();
         }
     }
 
@@ -77,7 +71,9 @@ public class ReleaseGate {
         while (!unsettled.isEmpty()) {
             Held held = unsettled.poll();
             if (held.isToBeSettled()) {
-                effects.abandon(held.outcome);
+                for (long each = held.run.firstPosition(); each <= held.run.lastPosition(); each++) {
+                    effects.abandon(held.run.at(each));
+                }
             }
         }
         waiting.clear();
@@ -91,17 +87,17 @@ public class ReleaseGate {
     }
 
     /**
-     * Accepts the next result from the arbiter.
+     * Accepts the next results from the arbiter.
      *
      * @param level the stricter of the group's level and the request's
      */
-    public void offer(Outcome outcome, ReleaseLevel level) {
-        if (outcome.position() != offeredPosition + 1) {
-            throw new IllegalStateException("an outcome is offered out of order: position=" + outcome.position()
+    public void offer(OutcomeRun run, ReleaseLevel level) {
+        if (run.firstPosition() != offeredPosition + 1) {
+            throw new IllegalStateException("an outcome is offered out of order: position=" + run.firstPosition()
                     + ", expected=" + (offeredPosition + 1));
         }
-        offeredPosition++;
-        waiting.add(new Held(outcome, level));
+        offeredPosition = run.lastPosition();
+        waiting.add(new Held(run, level));
         advance();
     }
 
@@ -111,7 +107,7 @@ public class ReleaseGate {
             return;
         }
         commitIndex = index;
-        while (!unsettled.isEmpty() && unsettled.peek().outcome.logIndex() <= commitIndex) {
+        while (!unsettled.isEmpty() && unsettled.peek().run.logIndex() <= commitIndex) {
             settle(unsettled.poll());
         }
         advance();
@@ -160,10 +156,10 @@ public class ReleaseGate {
             throw new IllegalStateException("the log was truncated below the commit index: toIndex=" + toIndex
                     + ", commitIndex=" + commitIndex);
         }
-        while (!waiting.isEmpty() && waiting.peekLast().outcome.logIndex() > toIndex) {
-            offeredPosition = waiting.pollLast().outcome.position() - 1;
+        while (!waiting.isEmpty() && waiting.peekLast().run.logIndex() > toIndex) {
+            offeredPosition = waiting.pollLast().run.firstPosition() - 1;
         }
-        while (!unsettled.isEmpty() && unsettled.peekLast().outcome.logIndex() > toIndex) {
+        while (!unsettled.isEmpty() && unsettled.peekLast().run.logIndex() > toIndex) {
             revoke(unsettled.pollLast());
         }
         return offeredPosition;
@@ -171,7 +167,7 @@ public class ReleaseGate {
 
     private boolean isAnyCommittedAbove(long toIndex) {
         for (Held held : waiting) {
-            long index = held.outcome.logIndex();
+            long index = held.run.logIndex();
             if (index > toIndex) {
                 return index <= commitIndex;
             }
@@ -180,39 +176,39 @@ public class ReleaseGate {
     }
 
     private void revoke(Held held) {
-        Outcome outcome = held.outcome;
-        offeredPosition = outcome.position() - 1;
+        OutcomeRun run = held.run;
+        offeredPosition = run.firstPosition() - 1;
         releasedPosition = offeredPosition;
-        Response response = outcome.response();
-        if (outcome.isNewResult() && response != null) {
-            releasedSequence = response.sequence() - 1;
+        if (run.isNewResult()) {
+            releasedSequence = run.sequenceAt(run.firstPosition()) - 1;
         }
-        releasedIndex = unsettled.isEmpty()
-                ? settledIndex
-                : unsettled.peekLast().outcome.logIndex();
-        if (held.executedIndex() == outcome.logIndex()) {
-            effects.revoke(outcome, held.isProvisional);
+        releasedIndex =
+                unsettled.isEmpty() ? settledIndex : unsettled.peekLast().run.logIndex();
+        if (run.executedIndex() == run.logIndex()) {
+            for (long position = run.lastPosition(); position >= run.firstPosition(); position--) {
+                effects.revoke(run.at(position), held.isProvisional);
+            }
         }
     }
 
     void settle(Held held) {
-        settledIndex = held.outcome.logIndex();
-        raise(held.outcome);
+        settledIndex = held.run.logIndex();
+        raise(held.run);
         if (held.isToBeSettled()) {
-            effects.confirm(held.outcome);
+            effects.confirm(held.run);
         }
         reportIfCommitted(held);
     }
 
     private void reportIfCommitted(Held held) {
-        if (!held.isCommitReported && isCommitted(held.outcome)) {
+        if (!held.isCommitReported && isCommitted(held.run)) {
             held.isCommitReported = true;
-            effects.committed(held.outcome);
+            effects.committed(held.run);
         }
     }
 
-    boolean isCommitted(Outcome outcome) {
-        return outcome.logIndex() <= commitIndex;
+    boolean isCommitted(OutcomeRun run) {
+        return run.logIndex() <= commitIndex;
     }
 
     private void advance() {
@@ -229,7 +225,7 @@ public class ReleaseGate {
     }
 
     private boolean mayRelease(Held held) {
-        return isFinal(held.outcome.logIndex(), held.level)
+        return isFinal(held.run.logIndex(), held.level)
                 || held.level == ReleaseLevel.LOCAL && !areVotersChanging && mayReleaseSpeculatively();
     }
 
@@ -247,42 +243,38 @@ public class ReleaseGate {
     }
 
     private void release(Held held) {
-        Outcome outcome = held.outcome;
-        requireNext(outcome);
-        releasedPosition = outcome.position();
-        releasedIndex = outcome.logIndex();
-        Response response = outcome.response();
-        if (outcome.isNewResult() && response != null) {
-            releasedSequence = response.sequence();
+        OutcomeRun run = held.run;
+        requireNext(run);
+        releasedPosition = run.lastPosition();
+        releasedIndex = run.logIndex();
+        if (run.isNewResult()) {
+            releasedSequence = run.sequenceAt(run.lastPosition());
         }
-        held.isProvisional = !isFinal(held.executedIndex(), held.level);
-        if (isFinal(outcome.logIndex(), held.level)) {
-            raise(outcome);
+        held.isProvisional = !isFinal(run.executedIndex(), held.level);
+        if (isFinal(run.logIndex(), held.level)) {
+            raise(run);
         }
-        if (outcome.logIndex() <= commitIndex) {
-            settledIndex = outcome.logIndex();
+        if (run.logIndex() <= commitIndex) {
+            settledIndex = run.logIndex();
         } else {
             unsettled.add(held);
         }
-        effects.release(outcome, held.isProvisional);
+        effects.release(run, held.isProvisional);
         reportIfCommitted(held);
     }
 
-    private void requireNext(Outcome outcome) {
-        Response response = outcome.response();
-        boolean isNext = outcome.position() == releasedPosition + 1
-                && (!outcome.isNewResult() || response == null || response.sequence() == releasedSequence + 1);
-        if (!isNext) {
-            throw new IllegalStateException("a result would be released out of order: position=" + outcome.position()
-                    + ", releasedPosition=" + releasedPosition + ", sequence="
-                    + (response == null ? 0 : response.sequence()) + ", releasedSequence=" + releasedSequence);
+    private void requireNext(OutcomeRun run) {
+        long sequence = run.sequenceAt(run.firstPosition());
+        if (run.firstPosition() != releasedPosition + 1 || run.isNewResult() && sequence != releasedSequence + 1) {
+            throw new IllegalStateException("a result would be released out of order: position=" + run.firstPosition()
+                    + ", releasedPosition=" + releasedPosition + ", sequence=" + sequence + ", releasedSequence="
+                    + releasedSequence);
         }
     }
 
-    private void raise(Outcome outcome) {
-        Response response = outcome.response();
-        long sequence = outcome.isNewResult() && response != null ? response.sequence() : watermark.sequence();
-        raise(new Watermark(Math.max(term, outcome.term()), outcome.logIndex(), sequence));
+    private void raise(OutcomeRun run) {
+        long sequence = run.isNewResult() ? run.sequenceAt(run.lastPosition()) : watermark.sequence();
+        raise(new Watermark(Math.max(term, run.term()), run.logIndex(), sequence));
     }
 
     private void raise(Watermark released) {
@@ -321,11 +313,13 @@ public class ReleaseGate {
 
     /** Returns the number of outcomes not yet released. */
     public int waiting() {
-        return waiting.size();
+        return (int) (offeredPosition - releasedPosition);
     }
 
     /** Returns the number of outcomes released but not yet committed. */
     public int unsettled() {
-        return unsettled.size();
+        return unsettled.isEmpty()
+                ? 0
+                : (int) (releasedPosition - unsettled.peek().run.firstPosition() + 1);
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core;
 
+import java.util.List;
 import java.util.Locale;
 
 /** When a result may be released, from strictest to earliest. The codes are persisted and must not change. */
@@ -14,6 +15,8 @@ public enum ReleaseLevel {
     /** The leader has appended and executed the input while holding its lease. Confirmed or revoked later. */
     LOCAL(3);
 
+    private static final List<ReleaseLevel> LEVELS = List.of(values());
+
     private final int code;
 
     ReleaseLevel(int code) {
@@ -26,7 +29,7 @@ public enum ReleaseLevel {
     }
 
     public static ReleaseLevel of(int code) {
-        for (ReleaseLevel level : values()) {
+        for (ReleaseLevel level : LEVELS) {
             if (level.code == code) {
                 return level;
             }

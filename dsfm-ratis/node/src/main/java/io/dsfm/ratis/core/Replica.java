@@ -114,6 +114,16 @@ public final class Replica implements AutoCloseable {
      * @param throughSequence the last input to execute; must be above the current sequence
      */
     public @Nullable CheckpointMismatch execute(InputBatch batch, long throughSequence, Consumer<Outcome> outcomes) {
+        return executeThrough(batch, throughSequence, OutcomeListener.of(outcomes));
+    }
+
+    /** Like {@link #execute(InputBatch, Consumer)}, but without creating objects for ordinary results. */
+    public @Nullable CheckpointMismatch executePacked(InputBatch batch, OutcomeListener listener) {
+        return executeThrough(batch, Long.MAX_VALUE, listener);
+    }
+
+    private @Nullable CheckpointMismatch executeThrough(
+            InputBatch batch, long throughSequence, OutcomeListener listener) {
         if (batch.index() <= cursor.index()) {
             throw new IllegalStateException(
                     "entry already executed: index=" + batch.index() + ", lastIndex=" + cursor.index());
@@ -124,40 +134,42 @@ public final class Replica implements AutoCloseable {
         keys.expire(cursor.timestampNanos());
         ByteBuffer bytes = ByteBuffer.wrap(batch.bytes()).asReadOnlyBuffer();
         CheckpointMismatch mismatch = null;
-        int offset = 0;
-        int announcedEnd = 0;
-        for (Input input : batch.inputs()) {
-            if (cursor.sequence() >= throughSequence) {
-                break;
-            }
-            int at = offset++;
+        inputs.onEntry();
+        int announced = 0; // the number of inputs, from the current one on, that need no announcement
+        for (InputReader reader = batch.reader(); cursor.sequence() < throughSequence && reader.next(); announced--) {
             PipelinedMachine pipelined = slot.pipelined();
-            if (pipelined != null && at >= announcedEnd) {
-                announcedEnd = inputs.announce(pipelined, batch, at, throughSequence);
+            if (pipelined != null && announced <= 0) {
+                announced = inputs.announce(pipelined, reader, batch.bytes(), throughSequence);
             }
-            if (input instanceof Input.Submit submit) {
-                outcomes.accept(inputs.submit(submit, batch.bytes(), bytes));
-            } else if (input instanceof Input.OpenSession open) {
-                outcomes.accept(inputs.open(open));
-            } else if (input instanceof Input.KeepAlive keepAlive) {
-                inputs.keepAlive(keepAlive);
-            } else if (input instanceof Input.CloseSession close) {
-                inputs.close(close);
-            } else if (input instanceof Input.FireTimers fire) {
-                inputs.fireTimers((int) Math.min(fire.limit(), throughSequence - cursor.sequence()), outcomes);
-            } else if (input instanceof Input.ChangeSettings change) {
-                settings = change.settings();
-            } else if (input instanceof Input.ChangeKeyLimits change) {
-                keys.limit(change.limits(), cursor.timestampNanos());
-            } else if (input instanceof Input.Checkpoint checkpoint) {
+            if (reader.isSubmit()) {
+                inputs.submit(reader, batch.bytes(), bytes, listener);
+            } else if (reader.input() instanceof Input.Checkpoint checkpoint) {
                 mismatch = cursor.chain.compare(checkpoint, mismatch);
-            } else if (input instanceof Input.Running running) {
-                slot.continueWith(running.version(), cursor.sequence() == 0, cursor.index(), undo);
-            } else if (input instanceof Input.Activate activate) {
-                slot.activate(activate, cursor, undo);
+            } else {
+                executeOther(reader.input(), throughSequence, listener);
             }
         }
         return mismatch;
+    }
+
+    private void executeOther(Input input, long throughSequence, OutcomeListener listener) {
+        if (input instanceof Input.OpenSession open) {
+            listener.onOutcome(inputs.open(open));
+        } else if (input instanceof Input.KeepAlive keepAlive) {
+            inputs.keepAlive(keepAlive);
+        } else if (input instanceof Input.CloseSession close) {
+            inputs.close(close);
+        } else if (input instanceof Input.FireTimers fire) {
+            inputs.fireTimers((int) Math.min(fire.limit(), throughSequence - cursor.sequence()), listener);
+        } else if (input instanceof Input.ChangeSettings change) {
+            settings = change.settings();
+        } else if (input instanceof Input.ChangeKeyLimits change) {
+            keys.limit(change.limits(), cursor.timestampNanos());
+        } else if (input instanceof Input.Running running) {
+            slot.continueWith(running.version(), cursor.sequence() == 0, cursor.index(), undo);
+        } else if (input instanceof Input.Activate activate) {
+            slot.activate(activate, cursor, undo);
+        }
     }
 
     /**

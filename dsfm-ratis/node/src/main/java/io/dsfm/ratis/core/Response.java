@@ -2,6 +2,7 @@ package io.dsfm.ratis.core;
 
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,13 +57,19 @@ public record Response(
     }
 
     long digest() {
-        long digest = Digest64.append(Digest64.mix(requestNumber), index);
-        digest = Digest64.append(Digest64.append(digest, sequence), timestampNanos);
-        digest = Digest64.append(Digest64.append(digest, inputDigest), outputDigest);
+        long digest = digest(requestNumber, index, sequence, timestampNanos, inputDigest, outputDigest);
         // Without idempotency keys, the digest must equal that of versions that predate them.
         return resultIndex == index && refusal == null
                 ? digest
                 : Digest64.append(Digest64.append(digest, resultIndex), refusalCode());
+    }
+
+    /** Returns the digest of a response that is unaffected by idempotency keys. */
+    static long digest(
+            long number, long index, long sequence, long timestampNanos, long inputDigest, long outputDigest) {
+        long digest = Digest64.append(Digest64.mix(number), index);
+        digest = Digest64.append(Digest64.append(digest, sequence), timestampNanos);
+        return Digest64.append(Digest64.append(digest, inputDigest), outputDigest);
     }
 
     /** Returns the code of {@link #refusal} in snapshots. */
@@ -76,6 +83,21 @@ public record Response(
                     "unknown refusal in a cached response: code=" + code + ", accepted: 0 to " + REFUSALS.size());
         }
         return code == 0 ? null : REFUSALS.get(code - 1);
+    }
+
+    /** Compares the content of the output, since a cached response is rebuilt each time that it is read. */
+    @Override
+    public boolean equals(Object object) {
+        return object instanceof Response other
+                && agreesWith(other)
+                && inputDigest == other.inputDigest
+                && refusal == other.refusal
+                && Arrays.equals(output, other.output);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(digest());
     }
 
     /** Whether the client would see the same response, judged by digest. */

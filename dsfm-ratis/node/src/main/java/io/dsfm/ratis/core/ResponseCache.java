@@ -1,75 +1,142 @@
 package io.dsfm.ratis.core;
 
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One session's cached responses: a ring buffer over a contiguous range of request numbers that evicts the oldest.
+ * One session's cached responses: a contiguous range of request numbers, of which the oldest are evicted.
  *
- * <p>Invariants: the responses {@code firstNumber} to {@code firstNumber + size - 1} are stored at their number modulo
- * the capacity, a power of two. {@code digest} is the sum of their digests.
+ * <p>Invariants: the responses from {@code firstNumber} up to {@code nextNumber}, exclusive, are cached. {@code bytes}
+ * and {@code digest} are the sums of their output sizes and digests. The ring also retains the evicted responses that a
+ * rollback could bring back, so a rollback only has to restore these four fields.
  */
 final class ResponseCache {
-
-    private static final int MIN_CAPACITY = 8;
+    /** How often, in log time, unused memory is freed. Freeing it immediately would make every burst allocate it. */
+    private static final long SHRINK_NANOS = 1_000_000_000L;
 
     private final UndoLog undo;
-    private Response[] responses = new Response[MIN_CAPACITY];
+    private final ResponseRing ring = new ResponseRing();
+    /** The states that the undo log can restore, oldest first. */
+    private final ArrayDeque<Saved> saved = new ArrayDeque<>(1);
+
     private long firstNumber = 1;
-    private int size;
+    private long nextNumber = 1;
     private long bytes;
     private long digest;
+    private long shrunkNanos;
+
+    /** The undo step that restores the cache to its state at a mark. */
+    private final class Saved implements Runnable {
+        private final long step = undo.nextStep();
+        private final long savedFirst = firstNumber;
+        private final long savedNext = nextNumber;
+        private final long savedBytes = bytes;
+        private final long savedDigest = digest;
+
+        @Override
+        public void run() {
+            saved.removeLast();
+            ring.truncate(savedNext);
+            firstNumber = savedFirst;
+            nextNumber = savedNext;
+            bytes = savedBytes;
+            digest = savedDigest;
+        }
+    }
 
     ResponseCache(UndoLog undo) {
         this.undo = undo;
     }
 
-    /** Sets the first request number of an empty cache. */
-    void startAt(long nextNumber) {
-        if (size != 0) {
-            throw new IllegalStateException("response cache is not empty: size=" + size);
+    /** Sets the first request number of a new cache. */
+    void startAt(long number) {
+        if (nextNumber != 1) {
+            throw new IllegalStateException("response cache is not new: nextNumber=" + nextNumber);
         }
-        firstNumber = nextNumber;
+        firstNumber = number;
+        nextNumber = number;
+        ring.startAt(number);
     }
 
-    /** Appends the next response, then evicts the oldest while a limit is exceeded. */
-    void add(Response response, int countMax, int bytesMax) {
-        if (response.requestNumber() != firstNumber + size) {
-            throw new IllegalStateException("response cached out of order: requestNumber=" + response.requestNumber()
-                    + ", expected=" + (firstNumber + size));
+    /** Prepares for changes, and returns whether they are the first since the undo log's last mark. */
+    boolean trySave() {
+        if (!undo.isRecording()) {
+            return false;
         }
-        if (size == responses.length) {
-            grow();
+        Saved last = saved.peekLast();
+        if (last != null && undo.isSinceLastMark(last.step)) {
+            return false;
         }
-        responses[slot(response.requestNumber())] = response;
-        size++;
-        bytes += response.output().length;
-        digest += response.digest();
-        if (undo.isRecording()) {
-            undo.record(this::removeNewest);
+        Saved state = new Saved();
+        saved.addLast(state);
+        undo.record(state);
+        return true;
+    }
+
+    /** Appends the next response. */
+    void add(Response response) {
+        requireNext(response.requestNumber());
+        ring.add(response);
+        onAdded();
+    }
+
+    /** Appends the response to a request that was just executed at the cursor, without creating an object. */
+    void add(long number, ReplicaCursor cursor, long inputDigest, long outputDigest, byte[] output, int length) {
+        requireNext(number);
+        ring.add(cursor, inputDigest, outputDigest, output, length);
+        onAdded();
+    }
+
+    private void requireNext(long number) {
+        if (number != nextNumber) {
+            throw new IllegalStateException(
+                    "response cached out of order: requestNumber=" + number + ", expected=" + nextNumber);
         }
-        while (size > countMax || bytes > bytesMax && size > 1) {
+    }
+
+    private void onAdded() {
+        bytes += ring.outputBytes(nextNumber);
+        digest += ring.digest(nextNumber);
+        nextNumber++;
+    }
+
+    /** Evicts the oldest responses while a limit is exceeded. */
+    void limit(int countMax, int bytesMax) {
+        while (size() > countMax || bytes > bytesMax && size() > 1) {
             dropOldest();
         }
     }
 
-    /** Frees the buffer if the cache is empty. */
-    void trim() {
-        if (size == 0) {
-            responses = new Response[MIN_CAPACITY];
+    /** Evicts responses up to {@code number}, inclusive, and frees those that no rollback needs. */
+    void dropThrough(long number, long nowNanos) {
+        while (firstNumber < nextNumber && firstNumber <= number) {
+            dropOldest();
+        }
+        while (!saved.isEmpty() && !undo.holds(saved.getFirst().step)) {
+            saved.removeFirst();
+        }
+        ring.freeBelow(saved.isEmpty() ? firstNumber : saved.getFirst().savedFirst);
+        if (nowNanos - shrunkNanos >= SHRINK_NANOS) {
+            shrunkNanos = nowNanos;
+            ring.shrink();
         }
     }
 
-    /** Evicts responses up to {@code number}, inclusive. */
-    void dropThrough(long number) {
-        while (size > 0 && firstNumber <= number) {
-            dropOldest();
+    private void dropOldest() {
+        bytes -= ring.outputBytes(firstNumber);
+        digest -= ring.digest(firstNumber);
+        // An object may be large, so it is handed to the undo log, which frees it even if the session stays idle.
+        Response dropped = ring.takeObject(firstNumber);
+        firstNumber++;
+        if (dropped != null && undo.isRecording()) {
+            undo.record(() -> ring.putObject(dropped));
         }
     }
 
     /** Returns the response to {@code number}, or null if it is not cached. */
     @Nullable
     Response find(long number) {
-        return number >= firstNumber && number < firstNumber + size ? responses[slot(number)] : null;
+        return number >= firstNumber && number < nextNumber ? ring.get(number) : null;
     }
 
     long firstNumber() {
@@ -77,55 +144,10 @@ final class ResponseCache {
     }
 
     int size() {
-        return size;
+        return (int) (nextNumber - firstNumber);
     }
 
     long digest() {
         return digest;
-    }
-
-    private void dropOldest() {
-        Response dropped = remove(firstNumber);
-        firstNumber++;
-        if (undo.isRecording()) {
-            undo.record(() -> restoreOldest(dropped));
-        }
-    }
-
-    private void removeNewest() {
-        remove(firstNumber + size - 1);
-    }
-
-    private void restoreOldest(Response dropped) {
-        if (size == responses.length) {
-            grow(); // trim() has shrunk the buffer since the eviction
-        }
-        firstNumber--;
-        responses[slot(firstNumber)] = dropped;
-        size++;
-        bytes += dropped.output().length;
-        digest += dropped.digest();
-    }
-
-    private Response remove(long number) {
-        int slot = slot(number);
-        Response removed = responses[slot];
-        responses[slot] = null;
-        size--;
-        bytes -= removed.output().length;
-        digest -= removed.digest();
-        return removed;
-    }
-
-    private void grow() {
-        Response[] larger = new Response[responses.length * 2];
-        for (long number = firstNumber; number < firstNumber + size; number++) {
-            larger[(int) (number & larger.length - 1)] = responses[slot(number)];
-        }
-        responses = larger;
-    }
-
-    private int slot(long number) {
-        return (int) (number & responses.length - 1);
     }
 }

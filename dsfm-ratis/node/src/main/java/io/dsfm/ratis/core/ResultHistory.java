@@ -28,17 +28,22 @@ final class ResultHistory {
     /** No fallback is above this position. */
     private long lastFallback;
 
-    /** Records the next result. */
-    void add(Outcome result) {
+    /** Records the next results. A fallback is always a run of its own. */
+    void add(OutcomeRun run) {
+        add(run, run.firstPosition());
+    }
+
+    /** Records the next result, which is the one at {@code position} in a run. */
+    void add(OutcomeRun result, long position) {
         if (result.term() != lastTerm) {
             lastTerm = result.term();
-            terms.put(result.position(), lastTerm);
+            terms.put(position, lastTerm);
             if (terms.size() > KEPT_MAX) {
                 terms.pollFirstEntry();
             }
         }
         if (result.isFallback()) {
-            lastFallback = result.position();
+            lastFallback = position;
             fallbacks.add(lastFallback);
             if (fallbacks.size() > KEPT_MAX) {
                 firstPosition = fallbacks.first() + 1;

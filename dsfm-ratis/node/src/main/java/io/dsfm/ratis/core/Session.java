@@ -21,7 +21,7 @@ final class Session {
     /** Log time of the client's last input. */
     long lastHeardNanos;
     /** Responses to the most recent requests, up to {@code lastNumber}. */
-    final ResponseCache responses;
+    ResponseCache responses;
 
     /** This session's share of the table's digest; stale while {@code isChanged}. */
     long summedDigest;

@@ -164,12 +164,22 @@ class SessionTable {
      */
     void close(Session session, long nowNanos, int closedMax) {
         touch(session, nowNanos, session.lastNumber);
-        session.responses.trim();
+        replaceResponses(session);
         recordSessionId(session);
         session.sessionId = Session.CLOSED;
         closed.moveToNewest(session);
         for (Session oldest = closed.oldest(); oldest != null && closed.size() > closedMax; oldest = closed.oldest()) {
             drop(oldest);
+        }
+    }
+
+    /** Frees the memory of an empty cache. */
+    private void replaceResponses(Session session) {
+        ResponseCache before = session.responses;
+        session.responses = new ResponseCache(undo);
+        session.responses.startAt(session.lastNumber + 1);
+        if (undo.isRecording()) {
+            undo.record(() -> session.responses = before);
         }
     }
 
@@ -212,11 +222,13 @@ class SessionTable {
 
     /** Extends a session and evicts its responses up to {@code acknowledgedThrough}, inclusive. */
     void touch(Session session, long nowNanos, long acknowledgedThrough) {
-        onChange(session);
-        recordTouched(session);
-        session.lastHeardNanos = nowNanos;
-        session.responses.dropThrough(acknowledgedThrough);
-        session.list.moveToNewest(session);
+        beforeResponsesChange(session);
+        session.responses.dropThrough(acknowledgedThrough, nowNanos);
+        if (session.lastHeardNanos != nowNanos || session.later != null) {
+            recordTouched(session);
+            session.lastHeardNanos = nowNanos;
+            session.list.moveToNewest(session);
+        }
     }
 
     /** Starts announcing a run of inputs to a {@link PipelinedMachine}. Predictions start from the current state. */
@@ -228,7 +240,7 @@ class SessionTable {
      * Predicts whether the request will consume its session's next number after the requests announced before it. Does
      * not change replicated state.
      */
-    boolean announce(Input.Submit submit) {
+    boolean announce(InputReader submit) {
         Session session = find(submit.clientId(), submit.sessionId(), submit.owner());
         if (session == null) {
             return false;
@@ -253,16 +265,40 @@ class SessionTable {
 
     /** Consumes the session's next request number and caches the response. */
     void record(Session session, Response response, Settings settings) {
+        beforeResponsesChange(session);
+        session.responses.add(response);
+        consumeNumber(session, settings);
+    }
+
+    /** Like {@link #record}, for a request that was just executed at the cursor. Copies the output. */
+    void recordExecuted(
+            Session session,
+            ReplicaCursor cursor,
+            long inputDigest,
+            long outputDigest,
+            Output output,
+            Settings settings) {
+        beforeResponsesChange(session);
+        session.responses.add(
+                session.lastNumber + 1, cursor, inputDigest, outputDigest, output.encoded(), output.encodedBytes());
+        consumeNumber(session, settings);
+    }
+
+    private static void consumeNumber(Session session, Settings settings) {
+        session.lastNumber++;
+        session.responses.limit(settings.answersKept(), settings.answerBytesKept());
+    }
+
+    /** Records how to undo any number of changes to the responses, once per mark. */
+    private void beforeResponsesChange(Session session) {
         onChange(session);
-        if (undo.isRecording()) {
+        if (session.responses.trySave()) {
             long lastNumber = session.lastNumber;
             undo.record(() -> {
                 onChange(session);
                 session.lastNumber = lastNumber;
             });
         }
-        session.lastNumber = response.requestNumber();
-        session.responses.add(response, settings.answersKept(), settings.answerBytesKept());
     }
 
     /** Marks the session's digest as stale. */
@@ -376,7 +412,7 @@ class SessionTable {
                 throw new IOException("cached response out of order: clientId=" + session.clientId + ", requestNumber="
                         + response.requestNumber() + ", expected=" + number);
             }
-            session.responses.add(response, Integer.MAX_VALUE, Integer.MAX_VALUE);
+            session.responses.add(response);
         }
         return session;
     }

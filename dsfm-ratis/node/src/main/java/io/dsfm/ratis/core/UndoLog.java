@@ -43,6 +43,21 @@ class UndoLog {
         end++;
     }
 
+    /** Returns the number that the next recorded step will get. */
+    long nextStep() {
+        return end;
+    }
+
+    /** Whether a step that has not run is still retained. */
+    boolean holds(long step) {
+        return step >= start;
+    }
+
+    /** Whether every possible rollback runs this step. There must be a mark. */
+    boolean isSinceLastMark(long step) {
+        return step >= marks.getLast().step;
+    }
+
     /** Marks the current state, which follows the entry at {@code index}. Returns false if it is already marked. */
     boolean mark(long index) {
         if (!marks.isEmpty() && marks.peekLast().index == index) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fallback is the result only if no instance does better. */
-final class ArbiterFallbackTest implements ArbiterEffects {
+final class ArbiterFallbackTest implements EachResult {
 
     private final List<String> effects = new ArrayList<>();
     private FallbackRuling ruling = FallbackRuling.ACCEPT;

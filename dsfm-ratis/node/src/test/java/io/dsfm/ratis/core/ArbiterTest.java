@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which instance's outcome is the result, and what becomes of the others. */
-final class ArbiterTest implements ArbiterEffects {
+final class ArbiterTest implements EachResult {
 
     private static final int LEAD_MAX = 8;
 

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.core;
 
 /** What a gate does, where only committed outcomes are to leave: nothing is settled later. */
-abstract class Effects implements ReleaseEffects {
+abstract class Effects implements EachRelease {
 
     @Override
     public void confirm(Outcome outcome) {

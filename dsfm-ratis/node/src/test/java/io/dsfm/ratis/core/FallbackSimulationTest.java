@@ -70,7 +70,7 @@ final class FallbackSimulationTest {
             }
         }
 
-        private final class Node implements ArbiterEffects {
+        private final class Node implements EachResult {
             private final int id;
             private final boolean[] isWrong = new boolean[1 + random.nextInt(2)];
             private final FallbackPoll poll = new FallbackPoll();

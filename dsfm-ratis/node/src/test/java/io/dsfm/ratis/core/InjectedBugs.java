@@ -228,7 +228,7 @@ public final class InjectedBugs {
         }));
         all.put("the stream shows what may be taken back", gates(effects -> new ReleaseGate(effects) {
             @Override
-            boolean isCommitted(Outcome outcome) {
+            boolean isCommitted(OutcomeRun run) {
                 return true;
             }
         }));
@@ -252,7 +252,7 @@ public final class InjectedBugs {
             public Arbiter arbiter(int instances, ReleasePolicy policy, ArbiterEffects effects) {
                 return new Arbiter(instances, 512, policy, DisputePolicy.HALT, effects) {
                     @Override
-                    boolean isTruncated(int instance, Outcome outcome) {
+                    boolean isTruncated(int instance, OutcomeRun run) {
                         return false;
                     }
                 };

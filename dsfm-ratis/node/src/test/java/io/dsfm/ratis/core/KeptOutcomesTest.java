@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** For how long an arbiter keeps what instances gave. */
-final class KeptOutcomesTest implements ArbiterEffects {
+final class KeptOutcomesTest implements EachResult {
 
     private final List<Divergence> divergences = new ArrayList<>();
     private final List<Long> halts = new ArrayList<>();

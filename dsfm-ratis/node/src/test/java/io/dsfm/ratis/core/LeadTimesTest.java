@@ -40,8 +40,8 @@ final class LeadTimesTest {
 
     @Test
     void winsAndDuplicatesAreCounted() {
-        leadTimes.onWin();
-        leadTimes.onWin();
+        leadTimes.onWins(1);
+        leadTimes.onWins(1);
         leadTimes.onDuplicate();
 
         assertThat(leadTimes.snapshot()).isEqualTo(new InstanceScore(2, 1, 0, 0));

@@ -2,11 +2,19 @@ package io.dsfm.ratis.core;
 
 import io.dsfm.statemachine.Digest64;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.LongStream;
 
 /** Outcomes made by hand. */
 final class Outcomes {
 
     private Outcomes() {}
+
+    static List<Outcome> each(OutcomeRun run) {
+        return LongStream.rangeClosed(run.firstPosition(), run.lastPosition())
+                .mapToObj(run::at)
+                .toList();
+    }
 
     /** The outcome at a position that is also its index and, if it has an answer, its sequence. */
     static Outcome of(OutcomeKind kind, long position, byte[] output, long stateDigest) {

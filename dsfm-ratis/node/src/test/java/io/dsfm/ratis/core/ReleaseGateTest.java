@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What leaves, and when, and what becomes of it. A line for each effect: what, and the position. */
-final class ReleaseGateTest implements ReleaseEffects {
+final class ReleaseGateTest implements EachRelease {
 
     private final List<String> effects = new ArrayList<>();
     private final List<Long> committed = new ArrayList<>();

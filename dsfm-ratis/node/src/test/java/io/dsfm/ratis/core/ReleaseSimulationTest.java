@@ -105,7 +105,7 @@ final class ReleaseSimulationTest {
     }
 
     /** The instances' replicas with what each has executed, the arbiter and the gate; one random step after another. */
-    private static final class Simulation extends Effects implements ArbiterEffects {
+    private static final class Simulation extends Effects implements EachResult {
         final List<Divergence> divergences = new ArrayList<>();
         final List<String> released = new ArrayList<>();
         final List<String> expected = new ArrayList<>();

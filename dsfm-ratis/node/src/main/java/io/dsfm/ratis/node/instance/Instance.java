@@ -7,8 +7,10 @@ import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeListener;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.ResultRun;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Failed;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
@@ -353,7 +355,7 @@ public final class Instance implements Runnable {
         }
         CheckpointMismatch mismatch;
         try {
-            mismatch = replica.execute(batch, outcome -> onOutcome(outcome, isReplay));
+            mismatch = replica.executePacked(batch, new EntryOutcomes(isReplay));
         } catch (MachineLostException e) {
             onLost(e, batch.index());
             return;
@@ -373,16 +375,35 @@ public final class Instance implements Runnable {
         }
     }
 
-    private void onOutcome(Outcome outcome, boolean isReplay) {
-        if (outcome.isFallback() && quarantine.isRebuilding()) {
-            append(new OutcomeQueue.Replayed(outcome));
-        } else if (outcome.isFallback()) {
-            outcomes.fallbacks().add(outcome.position(), new EntryId(progress.term(), progress.index()));
-            if (!isReplay) {
-                fallbackLog.onFallback(this, outcome, replica.fallbackCause());
+    /** Queues the outcomes of one entry. */
+    private final class EntryOutcomes implements OutcomeListener {
+        private final boolean isReplay;
+
+        EntryOutcomes(boolean isReplay) {
+            this.isReplay = isReplay;
+        }
+
+        @Override
+        public void onResult(ResultRun start, long position) {
+            if (!quarantine.isRebuilding()) {
+                while (!outcomes.offer(start, position) && !isStopped) {
+                    awaitRoom();
+                }
             }
         }
-        pass(outcome);
+
+        @Override
+        public void onOutcome(Outcome outcome) {
+            if (outcome.isFallback() && quarantine.isRebuilding()) {
+                append(new OutcomeQueue.Replayed(outcome));
+            } else if (outcome.isFallback()) {
+                outcomes.fallbacks().add(outcome.position(), new EntryId(progress.term(), progress.index()));
+                if (!isReplay) {
+                    fallbackLog.onFallback(Instance.this, outcome, replica.fallbackCause());
+                }
+            }
+            pass(outcome);
+        }
     }
 
     private void rollBackTo(long index, long epoch) throws IOException {
@@ -440,9 +461,13 @@ public final class Instance implements Runnable {
 
     private void append(Object outcome) {
         while (!outcomes.offer(outcome) && !isStopped) {
-            listener.onProgress(this);
-            LockSupport.parkNanos(this, FULL_NANOS);
+            awaitRoom();
         }
+    }
+
+    private void awaitRoom() {
+        listener.onProgress(this);
+        LockSupport.parkNanos(this, FULL_NANOS);
     }
 
     private void publish() {

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.FallbackRuling;
 import io.dsfm.ratis.core.InstanceScore;
 import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
@@ -123,10 +124,12 @@ final class Arbitration implements ArbiterEffects {
             } else if (next instanceof OutcomeQueue.Failed failed) {
                 arbiter.onUntrusted(instance.ordinal(), failed.reason());
             } else {
-                Outcome outcome = (Outcome) next;
+                OutcomeRun run = (OutcomeRun) next;
+                taken += run.size() - 1;
                 // An instance restored from a snapshot repeats earlier outcomes.
-                if (outcome.position() > arbiter.offeredPosition(instance.ordinal())) {
-                    arbiter.offer(instance.ordinal(), outcome, nowNanos);
+                long from = Math.max(run.firstPosition(), arbiter.offeredPosition(instance.ordinal()) + 1);
+                if (from <= run.lastPosition()) {
+                    arbiter.offer(instance.ordinal(), run.slice(from, run.lastPosition()), nowNanos);
                 }
             }
         }
@@ -135,10 +138,10 @@ final class Arbitration implements ArbiterEffects {
 
     /** Whether a rebuilt instance must wait for a fallback to be decided. Rejecting it would cost another rebuild. */
     private boolean isAheadOfFallback(Instance instance) {
-        return !arbiter.isTrusted(instance.ordinal())
-                && instance.outcomes().peek() instanceof OutcomeQueue.Rebuilt rebuilt
-                && rebuilt.position() > arbiter.decidedPosition()
-                && arbiter.isAtFallback();
+        OutcomeQueue.Rebuilt rebuilt = arbiter.isTrusted(instance.ordinal())
+                ? null
+                : instance.outcomes().peekRebuilt();
+        return rebuilt != null && rebuilt.position() > arbiter.decidedPosition() && arbiter.isAtFallback();
     }
 
     private void readmit(Instance instance, OutcomeQueue.Rebuilt rebuilt) {
@@ -155,13 +158,13 @@ final class Arbitration implements ArbiterEffects {
     }
 
     @Override
-    public void first(Outcome outcome) {
+    public void first(OutcomeRun results) {
         // Session ownership must never be revoked.
-        boolean isOfSession = switch (outcome.kind()) {
+        boolean isOfSession = switch (results.kind()) {
             case SESSION_OPENED, SESSIONS_FULL, FOREIGN_CLIENT -> true;
             default -> false;
         };
-        gate.offer(outcome, isOfSession ? ReleaseLevel.COMMITTED : ReleaseLevel.stricter(level, outcome.level()));
+        gate.offer(results, isOfSession ? ReleaseLevel.COMMITTED : ReleaseLevel.stricter(level, results.level()));
     }
 
     @Override

@@ -51,6 +51,10 @@ final class ClientSinks {
         return null;
     }
 
+    boolean isEmpty() {
+        return byClient.isEmpty();
+    }
+
     /** All distinct sinks. */
     Set<OutcomeSink> all() {
         Set<OutcomeSink> all = new LinkedHashSet<>();

@@ -4,6 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.ReleaseEffects;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.metrics.LatencyHistogram;
@@ -79,16 +80,16 @@ final class ReleaseTimer implements ReleaseEffects {
     }
 
     @Override
-    public void release(Outcome outcome, boolean isProvisional) {
-        next.release(outcome, isProvisional);
-        if (isLeader && outcome.kind() == OutcomeKind.EXECUTED) {
-            ReleaseLevel effective = ReleaseLevel.stricter(groupLevel, outcome.level());
-            if (outcome.logIndex() != index || effective != level) {
+    public void release(OutcomeRun run, boolean isProvisional) {
+        next.release(run, isProvisional);
+        if (isLeader && run.kind() == OutcomeKind.EXECUTED) {
+            ReleaseLevel effective = ReleaseLevel.stricter(groupLevel, run.level());
+            if (run.logIndex() != index || effective != level) {
                 record();
-                index = outcome.logIndex();
+                index = run.logIndex();
                 level = effective;
             }
-            count++;
+            count += run.size();
         }
     }
 
@@ -105,8 +106,8 @@ final class ReleaseTimer implements ReleaseEffects {
     }
 
     @Override
-    public void confirm(Outcome outcome) {
-        next.confirm(outcome);
+    public void confirm(OutcomeRun run) {
+        next.confirm(run);
     }
 
     @Override
@@ -120,7 +121,7 @@ final class ReleaseTimer implements ReleaseEffects {
     }
 
     @Override
-    public void committed(Outcome outcome) {
-        next.committed(outcome);
+    public void committed(OutcomeRun run) {
+        next.committed(run);
     }
 }

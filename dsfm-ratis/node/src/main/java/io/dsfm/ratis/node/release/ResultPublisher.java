@@ -4,8 +4,10 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseEffects;
+import io.dsfm.ratis.core.ResultRun;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.node.results.StreamAgent;
@@ -53,12 +55,57 @@ public final class ResultPublisher implements ReleaseEffects {
     }
 
     @Override
-    public void release(Outcome outcome, boolean isProvisional) {
+    public void release(OutcomeRun run, boolean isProvisional) {
         if (isProvisional) {
-            provisional++;
+            provisional += run.size();
         } else {
-            onFinal(outcome);
+            onFinal(run);
         }
+        if (run instanceof ResultRun results) {
+            sendAll(results, isProvisional, false);
+        } else {
+            send((Outcome) run, isProvisional);
+        }
+    }
+
+    /** Sends each result, or its confirmation, to its client. */
+    private void sendAll(ResultRun run, boolean isProvisional, boolean isConfirmation) {
+        if (sinks.isEmpty()) {
+            return;
+        }
+        OutcomeSink sink = null;
+        for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
+            long clientId = run.clientIdAt(position);
+            if (position == run.firstPosition() || clientId != run.clientIdAt(position - 1)) {
+                sink = sinks.find(clientId, run.owner());
+                if (sink != null) {
+                    unflushed.add(sink);
+                }
+            }
+            if (sink == null) {
+                continue;
+            }
+            long sessionId = run.sessionIdAt(position);
+            long number = run.numberAt(position);
+            long sequence = run.sequenceAt(position);
+            if (isConfirmation) {
+                sink.onConfirmed(clientId, sessionId, number, run.logIndex(), sequence);
+            } else {
+                sink.onResult(
+                        clientId,
+                        sessionId,
+                        number,
+                        run.logIndex(),
+                        sequence,
+                        run.timestampNanos(),
+                        isProvisional,
+                        run.outputs(),
+                        run.outputOffsetAt(position));
+            }
+        }
+    }
+
+    private void send(Outcome outcome, boolean isProvisional) {
         OutcomeSink sink = sinks.find(outcome.clientId(), outcome.owner());
         if (sink == null || outcome.kind() == OutcomeKind.TIMER_FIRED) {
             return;
@@ -101,17 +148,21 @@ public final class ResultPublisher implements ReleaseEffects {
         unflushed.add(sink);
     }
 
-    private void onFinal(Outcome outcome) {
-        if (outcome.isNewResult() && outcome.response() != null) {
-            finalSequence = outcome.response().sequence();
-            finalChainDigest = outcome.chainDigest();
+    private void onFinal(OutcomeRun run) {
+        if (run.isNewResult()) {
+            finalSequence = run.sequenceAt(run.lastPosition());
+            finalChainDigest = run.chainDigestAt(run.lastPosition());
         }
     }
 
     @Override
-    public void confirm(Outcome outcome) {
-        onFinal(outcome);
-        settle(outcome, Settlement.CONFIRMED);
+    public void confirm(OutcomeRun run) {
+        onFinal(run);
+        if (run instanceof ResultRun results) {
+            sendAll(results, false, true);
+        } else {
+            settle((Outcome) run, Settlement.CONFIRMED);
+        }
     }
 
     @Override
@@ -134,8 +185,8 @@ public final class ResultPublisher implements ReleaseEffects {
     }
 
     @Override
-    public void committed(Outcome outcome) {
-        stream.onCommitted(outcome);
+    public void committed(OutcomeRun run) {
+        stream.onCommitted(run);
     }
 
     private void settle(Outcome outcome, Settlement settlement) {

@@ -2,7 +2,9 @@ package io.dsfm.ratis.node.results;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.ResultRun;
 import io.dsfm.ratis.gateway.StreamSink;
 import io.dsfm.ratis.node.results.store.OutcomeCodec;
 import io.dsfm.ratis.node.results.store.ResultStore;
@@ -55,6 +57,9 @@ public final class StreamAgent implements Runnable {
     private final LongSupplier nanoClock;
     private final ResultStore store;
     private final StreamQueue queue = new StreamQueue();
+    /** The record of an ordinary result while it is being stored. */
+    private final byte[] scratch = new byte[OutcomeCodec.RUN_RECORD_BYTES_MAX];
+
     private final StreamCheck check = new StreamCheck();
     private final StateDigests stateDigests = new StateDigests();
     private final Wake wake = new Wake();
@@ -106,10 +111,10 @@ public final class StreamAgent implements Runnable {
         thread.join(STOP_MILLIS);
     }
 
-    /** Adds a committed result. Results must arrive in sequence order. */
-    public void onCommitted(Outcome outcome) {
-        if (outcome.isNewResult() && !isStopped) {
-            queue.add(outcome);
+    /** Adds committed results. They must arrive in sequence order. */
+    public void onCommitted(OutcomeRun run) {
+        if (run.isNewResult() && !isStopped) {
+            queue.add(run);
             isAnyAdded = true;
         }
     }
@@ -294,6 +299,9 @@ public final class StreamAgent implements Runnable {
                             "restored a state newer than the retained results, discarding them: sequence={}",
                             restart.sequence());
                 }
+            } else if (next instanceof ResultRun run) {
+                take(run);
+                taken += run.size() - 1;
             } else {
                 take((Outcome) next);
             }
@@ -310,20 +318,37 @@ public final class StreamAgent implements Runnable {
         if (outcome.stateDigest() != 0) {
             stateDigests.add(sequence, outcome.stateDigest());
         }
-        switch (check.onResult(sequence, answer.outputDigest(), outcome.chainDigest())) {
+        if (accept(sequence, answer.outputDigest(), outcome.chainDigest())) {
+            onStored(sequence, store.append(OutcomeCodec.encode(outcome)));
+        }
+    }
+
+    private void take(ResultRun run) {
+        for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
+            long sequence = run.sequenceAt(position);
+            if (accept(sequence, run.outputDigestAt(position), run.chainDigestAt(position))) {
+                onStored(sequence, store.append(scratch, OutcomeCodec.encode(run, position, scratch)));
+            }
+        }
+    }
+
+    /** Checks the next result, and returns whether it has to be stored. */
+    private boolean accept(long sequence, long outputDigest, long chainDigest) {
+        switch (check.onResult(sequence, outputDigest, chainDigest)) {
             case CONTINUES -> {
                 // the normal case
             }
             case RESTARTS -> discard(sequence - 1, "this node sent results from an instance that diverged");
             case WRONG -> {
                 discard(sequence, DIFFERS_FROM_LEADER);
-                return;
+                return false;
             }
         }
-        if (!store.isWanted(sequence)) {
-            return;
-        }
-        switch (store.append(OutcomeCodec.encode(outcome))) {
+        return store.isWanted(sequence);
+    }
+
+    private void onStored(long sequence, ResultStore.Appended appended) {
+        switch (appended) {
             case NEXT, KNOWN -> {
                 // the normal case
             }

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node.results;
 
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.OutcomeRun;
 import org.jctools.queues.atomic.SpscAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -23,24 +22,24 @@ final class StreamQueue {
     record Restart(long sequence, long chainDigest) {}
 
     private final SpscAtomicArrayQueue<Object> queue = new SpscAtomicArrayQueue<>(RESULTS_MAX);
-    /** Written by the producer. */
+    // Written by the producer.
+    private volatile long addedResults;
     private volatile long addedBytes;
-    /** Written by the consumer. */
+    // Written by the consumer.
+    private volatile long takenResults;
     private volatile long takenBytes;
 
     private @Nullable Restart waiting;
 
-    /** Adds a result, or drops it if the queue is full. */
-    void add(Outcome outcome) {
-        Response answer = outcome.response();
-        if (answer == null || !addWaiting()) {
-            return;
-        }
-        long waitingBytes = addedBytes - takenBytes;
-        long bytes = answer.output().length;
-        if ((waitingBytes == 0 || waitingBytes + bytes <= BYTES_MAX) && queue.offer(outcome)) {
-            long added = addedBytes + bytes;
-            addedBytes = added;
+    /** Adds results, or drops them if the queue is full. */
+    void add(OutcomeRun run) {
+        long results = addedResults + run.size();
+        long bytes = addedBytes + run.outputBytes();
+        boolean hasRoom =
+                results - takenResults <= RESULTS_MAX && (addedBytes == takenBytes || bytes - takenBytes <= BYTES_MAX);
+        if (addWaiting() && hasRoom && queue.offer(run)) {
+            addedResults = results;
+            addedBytes = bytes;
         }
     }
 
@@ -59,21 +58,23 @@ final class StreamQueue {
 
     /** Whether the stream thread should be woken to drain the queue. */
     boolean isHalfFull() {
-        return queue.size() > RESULTS_MAX / 2 || addedBytes - takenBytes > BYTES_MAX / 2;
+        return addedResults - takenResults > RESULTS_MAX / 2 || addedBytes - takenBytes > BYTES_MAX / 2;
     }
 
     /** Whether the consumer should return to the queue soon. */
     boolean isFilling() {
-        return queue.size() > RESULTS_MAX / 8 || addedBytes - takenBytes > BYTES_MAX / 8;
+        return addedResults - takenResults > RESULTS_MAX / 8 || addedBytes - takenBytes > BYTES_MAX / 8;
     }
 
-    /** Returns the next {@link Outcome} or {@link Restart}, or null. */
+    /** Returns the next {@link OutcomeRun} or {@link Restart}, or null. */
     @Nullable
     Object poll() {
         Object next = queue.poll();
-        if (next instanceof Outcome outcome && outcome.response() != null) {
-            long taken = takenBytes + outcome.response().output().length;
-            takenBytes = taken;
+        if (next instanceof OutcomeRun run) {
+            long results = takenResults + run.size();
+            long bytes = takenBytes + run.outputBytes();
+            takenResults = results;
+            takenBytes = bytes;
         }
         return next;
     }

@@ -3,12 +3,13 @@ package io.dsfm.ratis.core.sim;
 import io.dsfm.ratis.core.Arbiter;
 import io.dsfm.ratis.core.ArbiterEffects;
 import io.dsfm.ratis.core.Divergence;
+import io.dsfm.ratis.core.EachRelease;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.QuarantineReason;
-import io.dsfm.ratis.core.ReleaseEffects;
 import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
@@ -21,7 +22,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What a node does with its log: executes it at append on its instances, and lets results leave. */
-final class SimHost implements ArbiterEffects, ReleaseEffects {
+final class SimHost implements ArbiterEffects, EachRelease {
 
     private static final long STALL_TICKS = 12;
     private static final int TAIL_MAX = 12;
@@ -242,10 +243,11 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
     void release(int ordinal, int atMost) {
         SimInstance instance = instances[ordinal];
         gate.onLease(node.hasLease());
-        for (int i = 0; i < atMost && !instance.out.isEmpty(); i++) {
-            Object next = instance.out.poll();
-            if (next instanceof Outcome outcome) {
-                arbiter.offer(ordinal, outcome, node.clock);
+        for (int left = atMost; left > 0 && !instance.out.isEmpty(); ) {
+            Object next = instance.poll(left);
+            left -= next instanceof OutcomeRun taken ? taken.size() : 1;
+            if (next instanceof OutcomeRun run) {
+                arbiter.offer(ordinal, run, node.clock);
             } else if (next instanceof SimInstance.Reverted reverted) {
                 arbiter.onReverted(ordinal, reverted.truncation());
             } else if (next instanceof QuarantineReason reason) {
@@ -424,14 +426,25 @@ final class SimHost implements ArbiterEffects, ReleaseEffects {
     }
 
     @Override
-    public void first(Outcome outcome) {
+    public void first(OutcomeRun run) {
+        long from = run.firstPosition();
+        for (long position = from; position <= run.lastPosition(); position++) {
+            ReleaseLevel level = levelOf(run.at(position));
+            if (position == run.lastPosition() || levelOf(run.at(position + 1)) != level) {
+                gate.offer(run.slice(from, position), level);
+                from = position + 1;
+            }
+        }
+    }
+
+    private ReleaseLevel levelOf(Outcome outcome) {
         ReleaseLevel level = scenario.level;
         if (outcome.kind() == OutcomeKind.SESSION_OPENED) {
             level = ReleaseLevel.COMMITTED;
         } else if (outcome.kind() != OutcomeKind.TIMER_FIRED) {
             level = levels.getOrDefault(outcome.clientId() << 32 | outcome.number(), level);
         }
-        gate.offer(outcome, level);
+        return level;
     }
 
     @Override

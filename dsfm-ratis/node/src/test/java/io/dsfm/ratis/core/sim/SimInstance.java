@@ -3,13 +3,16 @@ package io.dsfm.ratis.core.sim;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeListener;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.ResultRun;
 import java.util.ArrayDeque;
 import java.util.List;
 
 /** One instance with the queue before it and the one behind it: a thread's worth of delay. */
-final class SimInstance {
+final class SimInstance implements OutcomeListener {
 
     /** To be done between two batches: return to an index. */
     record Revert(long toIndex, long truncation) {}
@@ -47,13 +50,36 @@ final class SimInstance {
         return next != null;
     }
 
+    @Override
+    public void onResult(ResultRun start, long position) {
+        long from = position > start.firstPosition() && out.pollLast() instanceof ResultRun before
+                ? before.firstPosition()
+                : position;
+        out.add(start.slice(from, position));
+    }
+
+    @Override
+    public void onOutcome(Outcome outcome) {
+        out.add(outcome);
+    }
+
+    /** Takes the next item of {@link #out}, and splits a run that has more than {@code atMost} outcomes. */
+    Object poll(int atMost) {
+        Object next = out.remove();
+        if (next instanceof ResultRun run && run.size() > atMost) {
+            out.addFirst(run.slice(run.firstPosition() + atMost, run.lastPosition()));
+            return run.slice(run.firstPosition(), run.firstPosition() + atMost - 1);
+        }
+        return next;
+    }
+
     private void execute(InputBatch batch) {
         if (batch.index() > host.committedIndex()) {
             replica.mark();
         }
         host.onExecuted(new EntryId(batch.term(), batch.index())); // even in part: earlier inputs have outcomes
         try {
-            replica.execute(batch, out::add);
+            replica.executePacked(batch, this);
         } catch (ExecutionException e) {
             isDead = true;
             out.add(QuarantineReason.THREW);

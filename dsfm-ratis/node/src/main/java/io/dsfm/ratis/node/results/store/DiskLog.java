@@ -131,26 +131,26 @@ final class DiskLog {
         return segments.getLast().lastSequence();
     }
 
-    /** Appends the record with the next sequence. */
-    void append(byte[] record) throws IOException {
+    /** Appends the record with the next sequence, which is in the first {@code length} bytes of the array. */
+    void append(byte[] record, int length) throws IOException {
         long sequence = ResultCodec.sequence(record);
         Segment newest = segments.peekLast();
         boolean isFull = newest == null
-                || newest.sizeBytes() + record.length > limits.segmentBytes() && newest.results() > 0
+                || newest.sizeBytes() + length > limits.segmentBytes() && newest.results() > 0
                 || newest.results() >= limits.segmentResults();
         if (isFull) {
             newest = startSegment(sequence);
         }
-        newest.onAppended(sequence, record.length);
-        sizeBytes += record.length;
+        newest.onAppended(sequence, length);
+        sizeBytes += length;
         results++;
-        if (buffer.remaining() < record.length) {
+        if (buffer.remaining() < length) {
             flush();
         }
-        if (buffer.remaining() < record.length) {
-            newest.write(ByteBuffer.wrap(record), sealer);
+        if (buffer.remaining() < length) {
+            newest.write(ByteBuffer.wrap(record, 0, length), sealer);
         } else {
-            buffer.put(record);
+            buffer.put(record, 0, length);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.results.store;
 
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread.
  *
  * <p>Invariants: holds the sequences {@code first} to {@code last}, inclusive, each in the slot {@code sequence %
- * capacity}; empty if {@code first > last}. Blocks are never overwritten.
+ * capacity}; empty if {@code first > last}. A shared block is reused once none of its records is
+ * left, so that the old generation does not fill with them.
  */
 final class MemoryRing {
 
@@ -34,9 +36,15 @@ final class MemoryRing {
     private byte[] shared = new byte[0];
 
     private int filled;
+    /** The earlier shared blocks, oldest first. */
+    private final ArrayDeque<Full> full = new ArrayDeque<>();
+
     private long first = 1;
     private long last;
     private long bytes;
+
+    /** A shared block that holds no record above {@code lastSequence}. */
+    private record Full(byte[] block, long lastSequence) {}
 
     MemoryRing(int resultsMax, long bytesMax) {
         this.resultsMax = resultsMax;
@@ -46,12 +54,14 @@ final class MemoryRing {
     /** Clears the ring, so that the next record is {@code sequence + 1}. */
     void restart(long sequence) {
         Arrays.fill(blocks, null);
+        full.clear();
         first = sequence + 1;
         last = sequence;
         bytes = 0;
     }
 
-    void append(byte[] record) {
+    /** Copies the record in the first {@code length} bytes of the array. */
+    void append(byte[] record, int length) {
         long count = last - first + 1;
         if (count == blocks.length) {
             if (count < resultsMax) {
@@ -61,28 +71,39 @@ final class MemoryRing {
             }
         }
         last++;
-        put(slot(last), record);
-        bytes += record.length;
+        put(slot(last), record, length);
+        bytes += length;
         while (first < last && (bytes > bytesMax || last - first + 1 > resultsMax)) {
             dropFirst();
         }
     }
 
-    private void put(int slot, byte[] record) {
-        lengths[slot] = record.length;
-        if (record.length > SHARED_BYTES_MAX) {
-            blocks[slot] = record;
+    private void put(int slot, byte[] record, int length) {
+        lengths[slot] = length;
+        if (length > SHARED_BYTES_MAX) {
+            blocks[slot] = Arrays.copyOf(record, length);
             offsets[slot] = 0;
             return;
         }
-        if (record.length > shared.length - filled) {
-            shared = new byte[BLOCK_BYTES];
-            filled = 0;
+        if (length > shared.length - filled) {
+            nextBlock();
         }
-        System.arraycopy(record, 0, shared, filled, record.length);
+        System.arraycopy(record, 0, shared, filled, length);
         blocks[slot] = shared;
         offsets[slot] = filled;
-        filled += record.length;
+        filled += length;
+    }
+
+    private void nextBlock() {
+        if (shared.length > 0) {
+            full.add(new Full(shared, last - 1));
+        }
+        byte[] free = null;
+        while (!full.isEmpty() && full.getFirst().lastSequence < first) {
+            free = full.removeFirst().block;
+        }
+        shared = free == null ? new byte[BLOCK_BYTES] : free;
+        filled = 0;
     }
 
     private void grow() {

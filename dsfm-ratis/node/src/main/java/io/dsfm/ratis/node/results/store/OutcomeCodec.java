@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.results.store;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutputReader;
 import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.ResultRun;
 import io.dsfm.ratis.stream.ResultCodec;
 
 /**
@@ -12,7 +13,28 @@ import io.dsfm.ratis.stream.ResultCodec;
  */
 public final class OutcomeCodec {
 
+    /** An upper bound on the size of the record for a result in a {@link ResultRun}. */
+    public static final int RUN_RECORD_BYTES_MAX = ResultCodec.HEADER_BYTES + ResultRun.OUTPUT_BYTES_MAX;
+
     private OutcomeCodec() {}
+
+    /** Encodes one result of a run at the start of {@code record}, and returns its size. */
+    public static int encode(ResultRun run, long position, byte[] record) {
+        int offset = run.outputOffsetAt(position);
+        int resultBytes = OutputReader.resultBytes(run.outputs(), offset);
+        System.arraycopy(run.outputs(), offset, record, ResultCodec.HEADER_BYTES, resultBytes);
+        int sizeBytes = ResultCodec.HEADER_BYTES + resultBytes;
+        ResultCodec.writeHeader(
+                record,
+                sizeBytes,
+                run.sequenceAt(position),
+                run.logIndex(),
+                run.timestampNanos(),
+                run.clientIdAt(position),
+                run.numberAt(position),
+                run.chainDigestAt(position));
+        return sizeBytes;
+    }
 
     /** Encodes an outcome, which must be a new result. */
     public static byte[] encode(Outcome outcome) {

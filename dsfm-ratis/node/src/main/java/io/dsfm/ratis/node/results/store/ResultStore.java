@@ -104,6 +104,11 @@ public final class ResultStore {
 
     /** Appends a record, which may repeat a stored one. */
     public Appended append(byte[] record) {
+        return append(record, record.length);
+    }
+
+    /** Like {@link #append(byte[])}, for a record in the first {@code length} bytes of an array. It is copied. */
+    public Appended append(byte[] record, int length) {
         long sequence = ResultCodec.sequence(record);
         long chain = ResultCodec.chainDigest(record);
         if (sequence < last) {
@@ -125,8 +130,14 @@ public final class ResultStore {
         last = sequence;
         lastChain = chain;
         hasLastChain = true;
-        memory.append(record);
-        onDisk(log -> log.append(record));
+        memory.append(record, length);
+        try { // not through onDisk, which would allocate a lambda per record
+            if (disk != null) {
+                disk.append(record, length);
+            }
+        } catch (IOException e) {
+            abandonDisk(e);
+        }
         return isNext ? Appended.NEXT : Appended.AFTER_GAP;
     }
 

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.results.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,7 @@ final class MemoryRingTest {
                 bytes = 0;
             }
             byte[] record = record(random);
-            ring.append(record.clone());
+            ring.append(Arrays.copyOf(record, record.length + 3), record.length);
             model.put(++last, record);
             bytes += record.length;
             while (model.size() > resultsMax || bytes > bytesMax && model.size() > 1) {

@@ -77,7 +77,7 @@ final class ResultStoreTest {
         DiskLog log = DiskLog.open(directory, SMALL, new Sealer(forcing));
 
         for (int i = 1; i <= 35; i++) {
-            log.append(Records.record(i, 10, HISTORY));
+            append(log, Records.record(i, 10, HISTORY));
         }
 
         assertThat(forcing.getQueue())
@@ -97,18 +97,18 @@ final class ResultStoreTest {
         CountDownLatch isOver = new CountDownLatch(1);
         forcing.execute(() -> await(isOver));
         DiskLog log = DiskLog.open(directory, new StoreLimits(16, 1 << 20, 160, 1 << 30), new Sealer(forcing));
-        log.append(Records.record(1, Sealer.STEP_BYTES / 2, HISTORY));
+        append(log, Records.record(1, Sealer.STEP_BYTES / 2, HISTORY));
         log.flush();
         assertThat(forcing.getQueue()).isEmpty();
 
-        log.append(Records.record(2, Sealer.STEP_BYTES, HISTORY));
-        log.append(Records.record(3, Sealer.STEP_BYTES, HISTORY));
+        append(log, Records.record(2, Sealer.STEP_BYTES, HISTORY));
+        append(log, Records.record(3, Sealer.STEP_BYTES, HISTORY));
         assertThat(forcing.getQueue()).hasSize(1);
 
         log.clear(); // closes the file under the step, which is no failure
         isOver.countDown();
         forcing.submit(() -> {}).get();
-        log.append(Records.record(4, Sealer.STEP_BYTES, HISTORY));
+        append(log, Records.record(4, Sealer.STEP_BYTES, HISTORY));
         log.close();
         assertThat(forcing.getCompletedTaskCount())
                 .as("two of this test, two steps, one seal")
@@ -432,5 +432,9 @@ final class ResultStoreTest {
             }
         }
         return bytes;
+    }
+
+    private static void append(DiskLog log, byte[] record) throws IOException {
+        log.append(record, record.length);
     }
 }
