@@ -167,6 +167,7 @@ class SessionTable {
         replaceResponses(session);
         recordSessionId(session);
         session.sessionId = Session.CLOSED;
+        recordTouched(session);
         closed.moveToNewest(session);
         for (Session oldest = closed.oldest(); oldest != null && closed.size() > closedMax; oldest = closed.oldest()) {
             drop(oldest);
@@ -206,6 +207,7 @@ class SessionTable {
         }
     }
 
+    /** Records how to restore the time of the session's last input, and its place in its list. */
     void recordTouched(Session session) {
         if (undo.isRecording()) {
             long heardNanos = session.lastHeardNanos;
