@@ -65,6 +65,7 @@ final class RandomChanges {
 
     private void run() {
         try {
+            cluster.awaitReady(PATIENCE);
             for (int step = 0; step < steps; step++) {
                 if (random.nextInt(5) == 0 && outlivesAll) {
                     killAll();
@@ -200,6 +201,7 @@ final class RandomChanges {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             statuses = cluster.statuses();
         }
+        cluster.awaitReady(PATIENCE);
         TimeUnit.MILLISECONDS.sleep(BREATH_MILLIS);
     }
 

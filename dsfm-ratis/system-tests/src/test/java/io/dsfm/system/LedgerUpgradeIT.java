@@ -75,6 +75,7 @@ final class LedgerUpgradeIT {
                 GroupClient client = GroupClient.connect(
                         new ClientOptions(started.clientAddresses(), options.group(), 1, WINDOW, TIMEOUT))) {
             cluster = started;
+            cluster.awaitReady(TIMEOUT);
             load = new LedgerLoad(client, WINDOW, ACCOUNTS, PER_SECOND);
             load.openAccounts();
             rate = CompletableFuture.supplyAsync(load::transfer, task -> new Thread(task).start());

@@ -59,7 +59,7 @@ final class StreamIT {
         ClusterOptions options = options(List.of(List.of("tree", "ladder"), List.of("tree"), List.of("ladder")))
                 .withConfiguration(config -> config.with(level));
         try (LocalCluster cluster = LocalCluster.start(options)) {
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitReady(PATIENCE);
             List<HostPort> all = cluster.clientAddresses();
             try (Reader atPrimary = new Reader(StreamOptions.builder(all)
                             .from(1)

@@ -66,7 +66,7 @@ final class TlsIT {
                 .withHeapMegabytes(256)
                 .withConfiguration(this::withTls);
         try (LocalCluster cluster = LocalCluster.start(options)) {
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitReady(PATIENCE);
             List<HostPort> all = cluster.clientAddresses();
             nodes = all.stream().map(HostPort::toString).collect(Collectors.joining(","));
             ClientTls trader = ClientTls.builder(certificates.trust())

@@ -123,6 +123,9 @@ final class TypedClientIT {
             }
             NODES.add(builder.start());
         }
+        for (EmbeddedNode node : NODES) {
+            node.awaitReady(TIMEOUT);
+        }
     }
 
     @AfterAll

@@ -155,6 +155,7 @@ final class GrpcGroupTest {
     void callsInFlightDuringAFailoverAreExecutedOnce() throws Exception {
         long from = open(1_000_000);
         long to = open(0);
+        eventually("every node can vote", () -> nodes.stream().allMatch(DsfmNode::isReady));
         eventually("a leader", () -> nodes.stream().anyMatch(DsfmNode::isLeaderReady));
         int leader = IntStream.range(0, 3)
                 .filter(i -> nodes.get(i).isLeaderReady())

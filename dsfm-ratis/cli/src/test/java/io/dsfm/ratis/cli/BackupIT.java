@@ -35,6 +35,7 @@ final class BackupIT {
     private static final String CLASS_PATH = "java.class.path";
     private static final String CLASS_PATH_BEFORE = System.getProperty(CLASS_PATH);
     private static final int INPUTS = 2_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
     /** So that a backup is too long for a pipe that nobody reads. */
     private static final String PADDING = " ".repeat(500);
 
@@ -67,6 +68,7 @@ final class BackupIT {
 
     @Test
     void aGroupIsBackedUpLostAndMadeAnew() throws Exception {
+        cluster.awaitReady(PATIENCE);
         submit();
         String digest = "digest=" + HexFormat.of().toHexDigits(digest());
         String config = config("n1").toString();
@@ -230,19 +232,20 @@ final class BackupIT {
     }
 
     private void submit() throws Exception {
-        try (GroupClient client = GroupClient.connect(
-                ClientOptions.builder(cluster.clientAddresses()).build())) {
+        try (GroupClient client = GroupClient.connect(ClientOptions.builder(cluster.clientAddresses())
+                .deadline(PATIENCE)
+                .build())) {
             for (int i = 0; i < INPUTS; i++) {
                 var result = client.submit(("input " + i + PADDING).getBytes(UTF_8));
                 if (i % 100 == 99) {
-                    result.get(30, TimeUnit.SECONDS);
+                    result.get();
                 }
             }
         }
     }
 
     private String leader() {
-        return cluster.awaitLeader(Duration.ofSeconds(30)).id();
+        return cluster.awaitLeader(PATIENCE).id();
     }
 
     private Path config(String node) {

@@ -59,6 +59,7 @@ final class LivePageIT {
         System.setProperty(CLASS_PATH, directory.resolve("classes") + File.pathSeparator + CLASS_PATH_BEFORE);
         System.setProperty(NodeCommandLine.NO_WARM_UP, "true");
         cluster = LocalCluster.start(options());
+        cluster.awaitReady(PATIENCE);
     }
 
     @AfterAll

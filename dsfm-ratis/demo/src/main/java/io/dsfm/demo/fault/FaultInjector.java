@@ -87,6 +87,9 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
         if (leader == null || !leader.isAlive()) {
             long start = System.nanoTime();
             awaitRecovered();
+            if (injected == 0) {
+                cluster.awaitReady(TIMEOUT);
+            }
             leader = cluster.awaitLeader(TIMEOUT);
             target = leader;
             flowsSinceNanos = System.nanoTime();

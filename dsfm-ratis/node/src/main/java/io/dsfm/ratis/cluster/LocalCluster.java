@@ -31,6 +31,7 @@ import java.util.function.Consumer;
  * <pre>{@code
  * try (LocalCluster cluster = LocalCluster.start(
  *         ClusterOptions.of("counter", directory, List.of(List.of("a", "b"), List.of("a"), List.of("b"))))) {
+ *     cluster.awaitReady(Duration.ofSeconds(20));
  *     NodeProcess leader = cluster.awaitLeader(Duration.ofSeconds(20));
  *     leader.kill();
  *     cluster.awaitLeader(Duration.ofSeconds(20));
@@ -258,6 +259,26 @@ public final class LocalCluster implements AutoCloseable {
                         + statuses().values());
             }
             pause(POLL_MILLIS, "while waiting for a leader");
+        }
+    }
+
+    /**
+     * Waits until every node is {@linkplain Status#getReady ready}. Call it before the first fault: a group starts
+     * without a node that is several seconds late, and that node cannot vote until it has caught up.
+     */
+    public void awaitReady(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        for (NodeProcess node : nodes) {
+            for (Optional<Status> status = node.status();
+                    !status.map(Status::getReady).orElse(false);
+                    status = node.status()) {
+                if (System.nanoTime() - deadline > 0) {
+                    throw new ClusterException("timed out waiting for a node to be ready: node=" + node.id()
+                            + ", timeout=" + timeout + ", reason="
+                            + status.map(Status::getReadyReason).orElse("it does not answer"));
+                }
+                pause(POLL_MILLIS, "while waiting for a node to be ready");
+            }
         }
     }
 

@@ -59,6 +59,7 @@ final class PodsIT {
             assertThat(pods[0].passes("readinessProbe")).isFalse();
             assertThat(start(network, "Job", "bootstrap", network.newAddress()).awaitExit())
                     .isZero();
+            awaitAll("readinessProbe");
             Host client = network.container("client", network.newAddress(), Map.of(), Map.of());
             Traffic load =
                     new Traffic(image, client, "dsfm-0.dsfm:8000,dsfm-1.dsfm:8000,dsfm-2.dsfm:8000", folder + "/tls");
