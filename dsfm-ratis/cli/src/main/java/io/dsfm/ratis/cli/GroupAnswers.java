@@ -42,7 +42,7 @@ final class GroupAnswers {
             boolean late = System.nanoTime() - startNanos >= deadlineNanos / 2;
             if (e.getCause() instanceof RefusedException refused
                     && !(refused instanceof NotPermittedException)
-                    && late) {
+                    && (late || refused.reason() == RefusedException.Reason.DEADLINE)) {
                 throw unreachable(group, unanswered + ": " + refused.getMessage(), refused);
             }
             if (e.getCause() instanceof GroupClientException failed) {

@@ -1,9 +1,14 @@
 package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.RefusedException;
+import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.gateway.FakeGroup;
 import io.dsfm.ratis.gateway.FakeNode;
 import io.dsfm.ratis.gateway.FakeNode.Fate;
@@ -11,6 +16,7 @@ import io.dsfm.ratis.proto.Subscribed;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The commands that ask a group, against a group in memory behind real gateways. */
 @Tag("slow")
@@ -86,7 +94,7 @@ final class ClientCommandsTest {
     }
 
     @Test
-    void submitWaitsUntilTheDeadlineForANodeThatTellsItsApplication() throws IOException {
+    void submitWaitsUntilTheDeadlineForANodeThatTellsItsApplication() {
         long startNanos = System.nanoTime();
 
         CommandRun run = CommandRun.of("submit", "--nodes", "127.0.0.1:" + freePort(), "--deadline", "1s", "x");
@@ -130,6 +138,24 @@ final class ClientCommandsTest {
     }
 
     @Test
+    void aDeadlineThatPassesWhileTheClientStartsIsATimeoutToo() {
+        GroupOptions options = new GroupOptions();
+        new CommandLine(CommandSpec.create().addMixin("group", CommandSpec.forAnnotatedObject(options)))
+                .parseArgs("--nodes", first.hostPort().toString());
+        group.lead(null);
+        CompletableFuture<?> expired;
+        try (GroupClient client = GroupClient.connect(
+                ClientOptions.builder(List.of(first.hostPort())).build())) {
+            expired = client.submit(new byte[1], Duration.ofMillis(1));
+            assertThatThrownBy(expired::join).hasCauseInstanceOf(RefusedException.class);
+        }
+
+        assertThatThrownBy(() -> GroupAnswers.await(expired, options, "no leader opened a session"))
+                .isInstanceOfSatisfying(
+                        CommandException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.UNREACHABLE));
+    }
+
+    @Test
     void submitNamesTheApplicationThatItCannotRead() {
         CommandRun run = run("submit", "hello");
 
@@ -154,7 +180,7 @@ final class ClientCommandsTest {
                 .setNewestSequence(3)
                 .build()));
 
-        CommandRun run = run("tail", "--hex", "--from", "9", "--deadline", "500ms");
+        CommandRun run = run("tail", "--hex", "--from", "9", "--deadline", "2s");
 
         assertThat(run.exitCode()).isEqualTo(4);
         assertThat(run.err()).contains("--from 9, newest=3");
@@ -185,7 +211,7 @@ final class ClientCommandsTest {
     }
 
     @Test
-    void withoutAnyNodeEachIsNamedWithTheReason() throws IOException {
+    void withoutAnyNodeEachIsNamedWithTheReason() {
         String address = "127.0.0.1:" + freePort();
 
         for (String command : List.of(
@@ -241,7 +267,7 @@ final class ClientCommandsTest {
     void transferWithoutALeaderSaysSo() {
         group.lead(null);
 
-        CommandRun run = run("transfer", "--deadline", "500ms", "n2");
+        CommandRun run = run("transfer", "--deadline", "2s", "n2");
 
         assertThat(run.exitCode()).isEqualTo(4);
         assertThat(run.err()).contains("the group has no leader");
@@ -256,10 +282,8 @@ final class ClientCommandsTest {
                 .isEqualTo("n2 is now the leader, replacing n1" + System.lineSeparator());
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    private static int freePort() {
+        return FreePorts.find(1).get(0);
     }
 
     private CommandRun run(String... arguments) {
