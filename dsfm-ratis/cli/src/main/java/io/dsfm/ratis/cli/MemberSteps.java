@@ -236,6 +236,9 @@ final class MemberSteps {
             reason = answer.reason();
             exitCode = answer.exitCode();
         }
+        if (!GroupLeader.status(group).getNode().equals(leader.getNode())) {
+            return; // an election intervened, or the transfer succeeded after its timeout
+        }
         throw new CommandException(
                 exitCode,
                 leader.getNode() + " is the leader and could not transfer leadership, so it was not removed: "
