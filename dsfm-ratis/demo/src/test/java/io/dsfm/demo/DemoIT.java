@@ -176,7 +176,9 @@ class DemoIT {
             String page = await(output, Pattern.compile("watch it live: (\\S+)"));
             String killed = await(output, Pattern.compile("kill -9 (\\d+)"));
 
-            assertThat(get(page + "readyz").statusCode()).isEqualTo(200);
+            while (get(page + "readyz").statusCode() != 200) {
+                TimeUnit.MILLISECONDS.sleep(20); // an election, or a follower that lags
+            }
             ProcessHandle.of(Long.parseLong(killed)).orElseThrow().destroyForcibly();
             await(output, Pattern.compile("(n\\d) has exited and will be restarted"));
             List<ProcessHandle> nodes = process.children().toList();

@@ -74,10 +74,12 @@ final class ExportCommandIT {
         Program first = export("--http 127.0.0.1:" + http); // before the group is up
         Program node = dsfm("node --no-warm-up --config ledger.yaml");
         submit("Open {\"id\": 1, \"cents\": 900}\nOpen {\"id\": 2}\n" + TRANSFER.formatted(5));
-        dsfm("backup ledger.backup --config ledger.yaml").finish();
+        dsfm("backup ledger.backup --deadline 2m --config ledger.yaml").finish();
         submit(TRANSFER.formatted(6));
         awaitRows(ROWS, TRANSFERRED.formatted(3, 5), TRANSFERRED.formatted(4, 6));
-        assertThat(dsfm("tail --from 3 --count 1 --nodes " + address).finish()).contains("#3  Transfer {");
+        assertThat(dsfm("tail --from 3 --count 1 --deadline 2m --nodes " + address)
+                        .finish())
+                .contains("#3  Transfer {");
         assertReadModel(jar);
 
         Program second = export("");

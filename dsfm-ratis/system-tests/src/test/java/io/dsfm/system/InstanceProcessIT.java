@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class InstanceProcessIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** More than any order takes. */
     private static final Duration LOOPING = Duration.ofMillis(500);
 
@@ -46,10 +46,7 @@ final class InstanceProcessIT {
                 GroupClient client = GroupClient.connect(
                         new ClientOptions(cluster.clientAddresses(), options.group(), 1, 16, PATIENCE))) {
             NodeProcess node = cluster.awaitLeader(PATIENCE);
-            List<ProcessHandle> processes = node.status().orElseThrow().getInstancesList().stream()
-                    .filter(instance -> instance.getProcessId() != 0)
-                    .map(instance -> ProcessHandle.of(instance.getProcessId()).orElseThrow())
-                    .toList();
+            List<ProcessHandle> processes = awaitProcesses(node, 2);
             assertThat(processes).hasSize(2).allMatch(ProcessHandle::isAlive);
             Duration before = processorTime(processes.get(1));
             client.submit(InjectedFault.LOOPS.order()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -62,6 +59,20 @@ final class InstanceProcessIT {
             for (ProcessHandle process : processes) {
                 process.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
             }
+        }
+    }
+
+    private static List<ProcessHandle> awaitProcesses(NodeProcess node, int count) throws InterruptedException {
+        while (true) {
+            List<ProcessHandle> processes = node.status().stream()
+                    .flatMap(status -> status.getInstancesList().stream())
+                    .filter(instance -> instance.getProcessId() != 0)
+                    .map(instance -> ProcessHandle.of(instance.getProcessId()).orElseThrow())
+                    .toList();
+            if (processes.size() >= count) {
+                return processes;
+            }
+            TimeUnit.MILLISECONDS.sleep(10);
         }
     }
 

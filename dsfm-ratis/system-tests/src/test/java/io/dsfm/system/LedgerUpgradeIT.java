@@ -143,8 +143,9 @@ final class LedgerUpgradeIT {
         awaitResults();
         load.stalls.endPeriod(System.nanoTime());
 
-        Run run = dsfm(Stream.concat(Stream.of("activate", Integer.toString(version)), Stream.of(options))
-                .toArray(String[]::new));
+        Run run = dsfm(
+                Stream.concat(Stream.of("activate", Integer.toString(version), "--deadline", "2m"), Stream.of(options))
+                        .toArray(String[]::new));
 
         assertThat(run.exitCode).as(run.output).isZero();
         // After a leader change, the command may find that its first request has succeeded.

@@ -37,7 +37,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -93,6 +95,7 @@ final class RollingUpgradeIT {
                 data-directory: %s
                 application: matching-engine
                 variants: %s
+                timeouts: {election-min: 1s, election-max: 2s}
                 members:
                 %s""".formatted(
                         GROUP, node, directory.resolve(node), variants, members));
@@ -149,8 +152,8 @@ final class RollingUpgradeIT {
     private boolean is(String node, Function<Status, Boolean> state) {
         try {
             return state.apply(ask(node, NodeClient::status));
-        } catch (GroupClientException e) {
-            return false; // it starts
+        } catch (GroupClientException | ExecutionException | TimeoutException e) {
+            return false; // it is starting, or has dropped the connection
         } catch (Exception e) {
             throw new AssertionError(e);
         }
@@ -248,7 +251,7 @@ final class RollingUpgradeIT {
     }
 
     private long digestAt(String node, long sequence) {
-        long[] digest = new long[1];
+        long[] digest = {System.nanoTime()}; // a node that does not answer agrees with none
         is(node, status -> {
             digest[0] = status.getInstances(0).getSequence() == sequence
                     ? status.getInstances(0).getDigest()

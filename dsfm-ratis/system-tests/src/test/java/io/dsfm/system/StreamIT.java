@@ -128,6 +128,10 @@ final class StreamIT {
                         client.submit(new Configure(i + 1, Feed.TOP, 1, 1, Limits.MAX_PRICE_TICKS).encode())
                                 .join();
                     }
+                    if (i % 16 == 0) {
+                        early.through(
+                                i + 1); // the node retains only 64 results, so the load must not outrun its stream
+                    }
                 }
                 byte[] seen = bytes(early.through(1_000));
                 String shown = output(tail);

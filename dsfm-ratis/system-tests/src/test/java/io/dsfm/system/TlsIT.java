@@ -158,10 +158,16 @@ final class TlsIT {
         assertThat(run(0, "status", "--self", "--config", config)).contains("n1");
         // By a client's:
         Object[] trader = {
-            "--nodes", nodes,
-            "--tls-trust", certificates.trust(),
-            "--tls-certificate", certificates.certificate("trader"),
-            "--tls-key", certificates.key("trader")
+            "--nodes",
+            nodes,
+            "--deadline",
+            "50s",
+            "--tls-trust",
+            certificates.trust(),
+            "--tls-certificate",
+            certificates.certificate("trader"),
+            "--tls-key",
+            certificates.key("trader")
         };
         assertThat(run(0, with(trader, "status"))).contains("leader");
         assertThat(run(0, with(trader, "submit", "cancel", "1", "1"))).isNotEmpty();

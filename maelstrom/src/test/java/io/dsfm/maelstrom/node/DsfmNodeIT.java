@@ -11,6 +11,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -40,7 +41,6 @@ class DsfmNodeIT {
     private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final List<String> ALL = List.of("n1", "n2", "n3");
     private static final long PATIENCE_SECONDS = 60;
-    private static final long ATTEMPT_SECONDS = 10;
 
     @TempDir
     private Path directory;
@@ -61,6 +61,7 @@ class DsfmNodeIT {
             ProcessBuilder builder = new ProcessBuilder(bin.toString());
             builder.environment().put("TMPDIR", directory.toString());
             builder.environment().put("DSFM_JAVA_OPTS", "-Djava.io.tmpdir=" + directory);
+            builder.environment().put("DSFM_DEADLINE_MS", "50000"); // a node drops a reply after its deadline
             builder.environment().putAll(environment);
             builder.redirectError(ProcessBuilder.Redirect.appendTo(
                     directory.resolve(id + ".log").toFile()));
@@ -140,19 +141,12 @@ class DsfmNodeIT {
         return (ObjectNode) MAPPER.readTree(json.replace('\'', '"'));
     }
 
-    /** A node drops a reply that is too late for Maelstrom, as it may be in a cold JVM. The result is then empty. */
-    private JsonNode attempt(String node, String json) throws Exception {
-        return begin(node, body(json))
-                .completeOnTimeout(MAPPER.createObjectNode(), ATTEMPT_SECONDS, TimeUnit.SECONDS)
-                .get();
-    }
-
     /** Until it is definitely done; for what may be done more than once. */
     private JsonNode insist(String node, String json, String type) throws Exception {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        JsonNode reply = attempt(node, json);
+        JsonNode reply = ask(node, json);
         while (!reply.path("type").asText().equals(type) && System.nanoTime() < deadlineNanos) {
-            reply = attempt(node, json);
+            reply = ask(node, json);
         }
         assertThat(reply.path("type").asText()).as("%s", reply).isEqualTo(type);
         return reply;
@@ -275,9 +269,7 @@ class DsfmNodeIT {
         int halves = 0;
         try (Stream<Path> descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {
             for (Path descriptor : descriptors.toList()) {
-                String target = Files.exists(descriptor) || Files.isSymbolicLink(descriptor)
-                        ? Files.readSymbolicLink(descriptor).toString()
-                        : "";
+                String target = targetOf(descriptor);
                 if (target.startsWith("socket:[")) {
                     String inode = target.substring(8, target.length() - 1);
                     if (isUnconnectedHalf(pid, inode) && halves == 0) {
@@ -289,6 +281,14 @@ class DsfmNodeIT {
             }
         }
         return found;
+    }
+
+    private static String targetOf(Path descriptor) throws IOException {
+        try {
+            return Files.readSymbolicLink(descriptor).toString();
+        } catch (NoSuchFileException e) {
+            return ""; // closed since it was listed
+        }
     }
 
     /** Whether it is an unnamed local socket and no internet one. */

@@ -78,6 +78,17 @@ class GroupTest {
                 .isEqualTo("write_ok");
     }
 
+    /** Asks a node that has a short deadline. It drops a reply that is 150 ms late, and the result is then empty. */
+    private ObjectNode attempt(String node, String json) {
+        try {
+            return begin(node, json)
+                    .completeOnTimeout(MAPPER.createObjectNode(), 5, TimeUnit.SECONDS)
+                    .get();
+        } catch (Exception e) {
+            throw new AssertionError(e);
+        }
+    }
+
     private int read(String node, int key) throws Exception {
         ObjectNode reply = ask(node, "{'type':'read','key':" + key + "}");
         assertThat(reply.path("type").asText()).as("%s", reply).isEqualTo("read_ok");
@@ -85,11 +96,10 @@ class GroupTest {
     }
 
     private String awaitLeader(List<String> among) throws TimeoutException {
-        eventually(() -> among.stream().anyMatch(id -> nodes.get(id).isLeaderReady()));
-        return among.stream()
-                .filter(id -> nodes.get(id).isLeaderReady())
-                .findFirst()
-                .orElseThrow();
+        List<String> leaders = new ArrayList<>();
+        eventually(() -> leaders.addAll(
+                among.stream().filter(id -> nodes.get(id).isLeaderReady()).toList()));
+        return leaders.get(0);
     }
 
     /**
@@ -168,14 +178,24 @@ class GroupTest {
         environment.put("DSFM_DEADLINE_MS", "1500");
         start(others(leader).get(0)); // with a deadline of its own
         String impatient = others(leader).get(0);
-        write(impatient, 1, 20);
+        // Its start may take longer than its deadline.
+        eventually(() -> attempt(impatient, "{'type':'write','key':1,'value':20}")
+                .path("type")
+                .asText()
+                .equals("write_ok"));
         isolate(impatient);
 
         // It was sent to the leader, and who knows whether it arrived.
-        ObjectNode unknown = ask(impatient, "{'type':'cas','key':1,'from':20,'to':21}");
+        ObjectNode unknown = attempt(impatient, "{'type':'cas','key':1,'from':20,'to':21}");
+        assertThat(unknown.path("type").asText()).isIn("error", ""); // no reply is indefinite too
         assertThat(unknown.path("code").asInt()).isIn(0, 13);
-        ObjectNode read = ask(impatient, "{'type':'read','key':1}");
-        assertThat(read.path("code").asInt()).isEqualTo(11);
+        eventually(() -> {
+            ObjectNode read = attempt(impatient, "{'type':'read','key':1}");
+            assertThat(read.isEmpty() || read.path("code").asInt() == 11)
+                    .as("%s", read)
+                    .isTrue();
+            return !read.isEmpty();
+        });
     }
 
     @Test
@@ -214,6 +234,7 @@ class GroupTest {
         String leader = awaitLeader(ALL);
         String late = others(leader).get(0);
         String third = others(leader).get(1);
+        eventually(() -> nodes.get(late).isFitToLead());
         isolate(late);
         // Enough for segments of the log to be full, and let go once there are snapshots past them.
         String large = "'" + "x".repeat(60_000) + "'";

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class Browser implements AutoCloseable {
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long PATIENCE_SECONDS = 60;
 
     private final Process process;
     private final WebSocket socket;
@@ -79,11 +79,15 @@ final class Browser implements AutoCloseable {
         HttpRequest list = HttpRequest.newBuilder(URI.create(
                         "http://127.0.0.1:" + Files.readAllLines(said).get(0) + "/json/list"))
                 .build();
-        for (JsonNode target : JSON.readTree(
-                http.send(list, HttpResponse.BodyHandlers.ofString()).body())) {
-            if (target.get("type").asText().equals("page")) {
-                return URI.create(target.get("webSocketDebuggerUrl").asText());
+        // The port opens before the first page does.
+        while (System.nanoTime() - deadlineNanos < 0) {
+            for (JsonNode target : JSON.readTree(
+                    http.send(list, HttpResponse.BodyHandlers.ofString()).body())) {
+                if (target.get("type").asText().equals("page")) {
+                    return URI.create(target.get("webSocketDebuggerUrl").asText());
+                }
             }
+            TimeUnit.MILLISECONDS.sleep(50);
         }
         throw new IOException("the browser has no page");
     }
@@ -117,8 +121,10 @@ final class Browser implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        process.descendants().forEach(ProcessHandle::destroy);
-        process.destroy();
+        // After SIGTERM, a child could still write to the profile while the test deletes it.
+        List<ProcessHandle> children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
         process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -48,6 +48,7 @@ final class EchoGroup {
                     data-directory: %s
                     application: echo
                     variants: [plain]
+                    timeouts: {election-min: 1s, election-max: 2s}
                     """.formatted(node, data(node)) + members + more.apply(node));
         }
     }

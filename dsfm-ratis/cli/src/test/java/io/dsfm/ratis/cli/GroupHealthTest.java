@@ -45,10 +45,11 @@ final class GroupHealthTest {
     void aGroupStartsOnceAndRestartsOneNodeAtATime() throws Exception {
         start("n1", NODES, "never");
         start("n2", NODES, "never");
+        // This comes first, because its longer deadline allows for loading the client's classes.
+        assertThat(run("n1", "status", "--self").err()).contains("not ready", "no data");
         CommandRun early = run("n1", "bootstrap", "--deadline", "1s");
         assertThat(early.exitCode()).isEqualTo(4);
         assertThat(early.err()).contains("has not started", "n3 at");
-        assertThat(run("n1", "status", "--self").err()).contains("not ready", "no data");
 
         start("n3", NODES, "never");
         assertThat(run("n1", "bootstrap").exitCode()).isZero();
@@ -124,6 +125,7 @@ final class GroupHealthTest {
 
     private void write(String node, List<String> members, String bootstrap) throws IOException {
         StringBuilder text = new StringBuilder("group: echo\napplication: echo\nvariants: [plain]\n")
+                .append("timeouts: {election-min: 1s, election-max: 2s}\n")
                 .append("node: %s%ndata-directory: '%s'%nbootstrap: %s%nmembers:%n"
                         .formatted(node, directory.resolve(node), bootstrap));
         for (String member : members) {

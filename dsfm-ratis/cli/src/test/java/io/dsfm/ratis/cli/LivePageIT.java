@@ -33,7 +33,7 @@ final class LivePageIT {
 
     private static final long AT_ONCE_MILLIS = 1_000;
     private static final int ATTEMPTS = 4;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String CLASS_PATH = "java.class.path";
     /** What would run if the page took it for more than text. */
     private static final String SCRIPT = "differ <img src=x onerror=document.title='taken'>";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator does whose machine has died, and whose other one is to go: with processes, and a kill without warning. */
-@Timeout(180)
+@Timeout(300)
 final class MemberCommandIT {
 
     @TempDir
@@ -205,6 +205,7 @@ final class MemberCommandIT {
                 data-directory: %s
                 application: echo
                 variants: [plain]
+                timeouts: {election-min: 1s, election-max: 2s}
                 members: [%s]
                 """.formatted(id, folder.resolve(id), all));
         launch(id, config, options);

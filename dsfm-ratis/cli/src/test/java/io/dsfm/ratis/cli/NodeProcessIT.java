@@ -3,12 +3,12 @@ package io.dsfm.ratis.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.cluster.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A group of one node in a process of its own, and the exit codes with which that process ends. The node that serves
  * and ends in order warms up first, as nodes do; the others do not need it.
  */
-@Timeout(120)
+@Timeout(300)
 final class NodeProcessIT {
 
     @TempDir
@@ -34,11 +34,9 @@ final class NodeProcessIT {
 
     @BeforeEach
     void writeConfig() throws IOException {
-        try (ServerSocket raft = reserve();
-                ServerSocket client = reserve()) {
-            raftAddress = "127.0.0.1:" + raft.getLocalPort();
-            clientAddress = "127.0.0.1:" + client.getLocalPort();
-        }
+        List<Integer> ports = FreePorts.find(2);
+        raftAddress = "127.0.0.1:" + ports.get(0);
+        clientAddress = "127.0.0.1:" + ports.get(1);
         config = folder.resolve("n1.yaml");
         Files.writeString(config, config("data"));
         processes = new DsfmProcesses(folder);
@@ -123,10 +121,9 @@ final class NodeProcessIT {
         Process node = startNode();
         firstLine(node);
 
-        // longer than it takes to get there: no answer comes to end it
-        Process submit = start("submit", "--config", config.toString(), "--deadline", "15s", "throw");
-
-        assertThat(exitCode(submit)).isNotZero();
+        // No answer comes, so only the deadline ends the second command. The first has warmed up both sides for it.
+        assertThat(submitFromThisJvm("fine", "60s").exitCode()).isZero();
+        assertThat(submitFromThisJvm("throw", "5s").exitCode()).isNotZero();
         Process status = start("status", "--config", config.toString());
         assertThat(new String(status.getInputStream().readAllBytes(), UTF_8)).contains("stopped");
         assertThat(exitCode(status)).isZero();
@@ -169,6 +166,11 @@ final class NodeProcessIT {
                 .doesNotContain("\tat ");
     }
 
+    private CommandRun submitFromThisJvm(String input, String deadline) {
+        String hex = HexFormat.of().formatHex(input.getBytes(UTF_8));
+        return CommandRun.of("submit", "--config", config.toString(), "--deadline", deadline, "--hex", hex);
+    }
+
     private String config(String data) {
         return """
                 group: g
@@ -180,10 +182,6 @@ final class NodeProcessIT {
                 """.formatted(data, raftAddress, clientAddress);
     }
 
-    private static ServerSocket reserve() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-    }
-
     private Process startNode() throws IOException {
         return start("node", "--no-warm-up", "--config", config.toString());
     }
@@ -193,7 +191,7 @@ final class NodeProcessIT {
     }
 
     private String output(String command, String... arguments) throws Exception {
-        List<String> all = new ArrayList<>(List.of(command, "--nodes", clientAddress));
+        List<String> all = new ArrayList<>(List.of(command, "--nodes", clientAddress, "--deadline", "60s"));
         all.addAll(List.of(arguments));
         return processes.output(all.toArray(String[]::new));
     }

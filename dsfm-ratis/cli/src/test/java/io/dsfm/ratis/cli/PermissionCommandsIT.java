@@ -41,7 +41,10 @@ final class PermissionCommandsIT {
     }
 
     private void assertRefused(String right, String... command) {
-        CommandRun refused = run("a.feeders.example.org", command);
+        assertRefused(right, run("a.feeders.example.org", command));
+    }
+
+    private static void assertRefused(String right, CommandRun refused) {
 
         assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.NOT_PERMITTED.code());
         assertThat(refused.err()).contains("the right '" + right + "' is missing: name=a.feeders.example.org");
@@ -78,12 +81,14 @@ final class PermissionCommandsIT {
             assertRefused("query", "query", "--hex", "00");
             assertRefused("follow", "tail", "--hex", "--from", "first", "--count", "1");
             assertRefused("administer", "snapshot");
-            for (String node : EchoGroup.NODES) {
-                if (!run("ops", "transfer", node).out().contains("is already the leader")) {
-                    assertRefused("administer", "transfer", "n1".equals(node) ? "n2" : "n1");
-                    break; // node leads now, and the other does not
-                }
-            }
+            // A transfer to the leader asks for nothing, so the first other node decides.
+            CommandRun transfer = EchoGroup.NODES.stream()
+                    .map(node -> run("a.feeders.example.org", "transfer", node))
+                    .filter(run -> !run.out().contains("is already the leader"))
+                    .findFirst()
+                    .orElseThrow();
+            assertRefused("administer", transfer);
+            assertThat(run("ops", "transfer", "n1").exitCode()).isNotEqualTo(ExitCode.NOT_PERMITTED.code());
             assertRefused("administer", "backup", folder.resolve("backup").toString());
             assertThat(folder.resolve("backup")).doesNotExist();
             assertRefused("administer", "differences");

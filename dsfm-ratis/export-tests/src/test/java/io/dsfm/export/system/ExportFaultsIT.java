@@ -120,7 +120,7 @@ final class ExportFaultsIT {
             // A slow machine may cause further takeovers, so freeze whichever is active now.
             Await.until("one standby", () -> isStandby(first) != isStandby(second));
             Child frozen = isStandby(first) ? second : first;
-            exporter = isStandby(first) ? first : second;
+            exporter = frozen == first ? second : first;
             awaitBusy();
             frozen.suspend();
             awaitBusy();

@@ -61,7 +61,7 @@ final class ComposeIT {
 
             Traffic load = new Traffic(image, machine, "127.0.0.1:8101");
             load.awaitResults();
-            assertThat(machine.output("dsfm", "status", "--nodes", "127.0.0.1:8102"))
+            assertThat(machine.output("dsfm", "status", "--deadline", "60s", "--nodes", "127.0.0.1:8102"))
                     .contains(NODES);
             machine.output("curl", "--fail", "http://127.0.0.1:9103/livez");
 
