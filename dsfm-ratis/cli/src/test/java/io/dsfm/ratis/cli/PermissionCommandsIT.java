@@ -45,7 +45,6 @@ final class PermissionCommandsIT {
     }
 
     private static void assertRefused(String right, CommandRun refused) {
-
         assertThat(refused.exitCode()).as(refused.err()).isEqualTo(ExitCode.NOT_PERMITTED.code());
         assertThat(refused.err()).contains("the right '" + right + "' is missing: name=a.feeders.example.org");
     }
