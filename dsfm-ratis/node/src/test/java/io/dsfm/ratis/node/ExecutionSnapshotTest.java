@@ -252,7 +252,9 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
     private boolean isRejected(Snapshots snapshots, String input) {
         Replica other = new Replica(PLAIN.create(), 1 << 10);
         other.execute(log.entries.get(1L), outcome -> {});
-        other.execute(InputBatch.of(1, 2, 2, log.entries.get(2L).inputs(), LedgerMachine.input(input)), outcome -> {});
+        byte[] payload = LedgerMachine.input(input);
+        Input submit = new Input.Submit(CLIENT, 1, 1, 0, false, 0, payload.length);
+        other.execute(InputBatch.of(1, 2, 2, List.of(submit), payload), outcome -> {});
         AtomicBoolean isRejected = new AtomicBoolean();
         snapshots.fetch(new SnapshotSource() {
             @Override
