@@ -6,11 +6,9 @@ import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.KeepAlive;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.NodeFrame;
-import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.SessionOpened;
-import io.dsfm.ratis.proto.SubmitBatch;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
@@ -161,23 +159,31 @@ final class ClientAgent implements NodeLink.Listener {
             case LEADER_CHANGED ->
                 onLeaderChanged(link, frame.getLeaderChanged().getLeader());
             case REFUSAL -> onRefusal(link, frame.getRefusal());
-            case OUTCOMES -> {
-                if (link == source) {
-                    onProgress();
-                    for (Outcome outcome : frame.getOutcomes().getOutcomesList()) {
-                        session.onOutcome(outcome);
-                    }
-                }
-            }
-            case SESSION_OPENED -> onSessionOpened(frame.getSessionOpened());
+            case SESSION_OPENED -> onSessionOpened(link, frame.getSessionOpened());
             case ANSWER -> {
-                onProgress();
+                onProgress(link);
                 queries.onAnswer(frame.getAnswer());
             }
             default -> {
                 // A pong or an unsolicited frame only shows that the node is alive.
             }
         }
+        onAlive(link);
+    }
+
+    @Override
+    public void onOutcomes(NodeLink link, OutcomeReader outcomes) {
+        if (closer != null) {
+            return;
+        }
+        if (link == source) {
+            onProgress(link);
+            session.onOutcomes(outcomes);
+        }
+        onAlive(link);
+    }
+
+    private void onAlive(NodeLink link) {
         if (link == leader && search.isSearching()) {
             search.stop(link);
         }
@@ -290,9 +296,9 @@ final class ClientAgent implements NodeLink.Listener {
         search.start(ClientClock.nanos());
     }
 
-    private void onSessionOpened(SessionOpened opened) {
+    private void onSessionOpened(NodeLink link, SessionOpened opened) {
         if (session.onOpened(opened)) {
-            onProgress();
+            onProgress(link);
         }
     }
 
@@ -337,8 +343,8 @@ final class ClientAgent implements NodeLink.Listener {
         }
     }
 
-    private void onProgress() {
-        watch.onProgress(ClientClock.nanos());
+    private void onProgress(NodeLink link) {
+        watch.onProgress(link.heardNanos());
         pause.reset();
         lastRefusal = "";
         search.onProgress();
@@ -424,11 +430,11 @@ final class ClientAgent implements NodeLink.Listener {
             written = true;
         }
         while (link.isWritable()) {
-            SubmitBatch batch = session.loss() == null ? session.nextBatch() : null;
+            SubmitFrame batch = session.loss() == null ? session.nextBatch() : null;
             if (batch == null) {
                 break;
             }
-            link.send(ClientFrame.newBuilder().setSubmit(batch).build());
+            link.send(batch);
             submittedNanos = nowNanos;
             written = true;
         }

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.client;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** The client's monotonic clock, in nanoseconds. Always positive, so times can be compared directly. */
 final class ClientClock {
@@ -22,6 +23,7 @@ final class ClientClock {
         if (duration.isNegative()) {
             return now;
         }
-        return duration.compareTo(Duration.ofNanos(NEVER - now)) < 0 ? now + duration.toNanos() : NEVER;
+        long nanos = TimeUnit.NANOSECONDS.convert(duration); // saturates
+        return nanos < NEVER - now ? now + nanos : NEVER;
     }
 }

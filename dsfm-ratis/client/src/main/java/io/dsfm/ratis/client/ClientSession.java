@@ -1,16 +1,12 @@
 package io.dsfm.ratis.client;
 
-import com.google.protobuf.UnsafeByteOperations;
 import io.dsfm.ratis.proto.MissingRight;
 import io.dsfm.ratis.proto.OpenSession;
-import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.proto.Settlement;
-import io.dsfm.ratis.proto.Submit;
-import io.dsfm.ratis.proto.SubmitBatch;
 import java.util.ArrayDeque;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientSession {
 
-    private static final int BATCH_REQUESTS = 1_024;
-    private static final int BATCH_BYTES = 64 << 10;
-    private static final int REQUEST_OVERHEAD_BYTES = 48;
     private static final String NO_KEYS =
             "the leader runs an earlier version of dsfm that does not support idempotency keys: upgrade it first";
 
@@ -46,6 +39,7 @@ final class ClientSession {
     private final long correlationId;
     private final int window;
     private final SubmitQueue queue;
+    private final SubmitFrame batch;
     /** Requests that are not numbered yet, in submission order. */
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
 
@@ -66,6 +60,7 @@ final class ClientSession {
         this.correlationId = correlationId;
         this.window = window;
         this.queue = queue;
+        batch = new SubmitFrame(clientId);
     }
 
     /** The message that opens the session; safe to resend. */
@@ -159,15 +154,17 @@ final class ClientSession {
         }
     }
 
-    /** Returns the next batch and marks its requests as sent; null if there is nothing to send. */
+    /**
+     * Returns the next batch and marks its requests as sent; null if there is nothing to send. The batch must be encoded
+     * before the next call to this session.
+     */
     @Nullable
-    SubmitBatch nextBatch() {
+    SubmitFrame nextBatch() {
         RequestWindow numbers = numbered;
         if (numbers == null || opened == null) {
             return null;
         }
-        SubmitBatch.Builder batch = null;
-        int bytes = 0;
+        batch.reset(opened.getSessionId(), numbers.acknowledgedThrough());
         while (true) {
             Request request = numbers.toSend();
             if (request == null) {
@@ -180,52 +177,31 @@ final class ClientSession {
             if (!supportsKeys && !request.key.isEmpty() && !request.hasFailed()) {
                 fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_KEYS));
             }
-            byte[] input = request.input;
-            int size = REQUEST_OVERHEAD_BYTES + (input == null ? 0 : input.length + keyBytes(request));
-            if (batch == null) {
-                batch = SubmitBatch.newBuilder();
-            } else if (bytes + size > BATCH_BYTES || batch.getRequestsCount() == BATCH_REQUESTS) {
+            if (!batch.tryAdd(request)) {
                 break;
             }
-            bytes += size;
-            batch.addRequests(submit(request, input, numbers));
+            request.isSkipSent = request.hasFailed();
             numbers.onSent(request);
         }
-        return batch == null ? null : batch.build();
+        return batch.isEmpty() ? null : batch;
     }
 
-    /** Returns an upper bound on the size of the key and its owner in UTF-8. */
-    private static int keyBytes(Request request) {
-        return request.key.length() + 3 * request.caller.length();
-    }
-
-    private Submit submit(Request request, byte @Nullable [] input, RequestWindow numbers) {
-        Submit.Builder submit = Submit.newBuilder()
-                .setClientId(clientId)
-                .setSessionId(opened.getSessionId())
-                .setRequestNumber(request.requestNumber)
-                .setAcknowledgedThrough(numbers.acknowledgedThrough())
-                .setRelease(request.release.level());
-        if (input == null) {
-            request.isSkipSent = true;
-            return submit.setSkip(true).build();
+    void onOutcomes(OutcomeReader outcomes) {
+        while (outcomes.next()) {
+            onOutcome(outcomes);
         }
-        return submit.setInput(UnsafeByteOperations.unsafeWrap(input))
-                .setIdempotencyKey(request.key)
-                .setKeyOwner(request.caller)
-                .build();
     }
 
-    void onOutcome(Outcome outcome) {
+    private void onOutcome(OutcomeReader outcome) {
         RequestWindow numbers = numbered;
-        if (numbers == null || outcome.getClientId() != clientId || loss != null) {
+        if (numbers == null || outcome.clientId() != clientId || loss != null) {
             return;
         }
-        long number = outcome.getRequestNumber();
-        switch (outcome.getKind()) {
+        long number = outcome.requestNumber();
+        switch (outcome.kind()) {
             case OUT_OF_ORDER -> {
-                long expected = outcome.getExpectedRequestNumber();
-                if (isOfThisSession(outcome) && !numbers.onOutOfOrder(number, expected, !outcome.getProvisional())) {
+                long expected = outcome.expectedRequestNumber();
+                if (isOfThisSession(outcome) && !numbers.onOutOfOrder(number, expected, !outcome.isProvisional())) {
                     lose("the group has lost released results, from requestNumber=" + expected
                             + " on; this can happen when a majority crashes at a release level below 'committed'");
                 }
@@ -244,27 +220,32 @@ final class ClientSession {
         }
     }
 
-    private void onResult(RequestWindow numbers, Outcome outcome) {
-        long number = outcome.getRequestNumber();
-        if (outcome.getSettlement() != Settlement.SETTLEMENT_UNSPECIFIED) {
-            onSettlement(numbers, number, outcome.getSettlement());
+    private void onResult(RequestWindow numbers, OutcomeReader outcome) {
+        long number = outcome.requestNumber();
+        if (outcome.settlement() != Settlement.SETTLEMENT_UNSPECIFIED) {
+            onSettlement(numbers, number, outcome.settlement());
             return;
         }
-        if (outcome.getProvisional()) {
+        if (outcome.isProvisional()) {
             Request request = numbers.get(number);
             if (request != null && !request.hasFailed()) {
-                boolean isResult = outcome.getKind() == OutcomeKind.EXECUTED;
+                boolean isResult = outcome.kind() == OutcomeKind.EXECUTED;
                 request.provisional = null;
-                request.provisionalFailure = isResult ? null : outcome;
+                request.provisionalFailure = isResult ? null : outcome.kind();
                 if (isResult) {
-                    request.onProvisional(Results.of(outcome));
+                    request.onProvisional(outcome.result());
                 }
             }
             return;
         }
         Request request = numbers.settle(number);
-        if (request != null && !request.hasFailed()) {
-            answer(request, outcome);
+        if (request == null || request.hasFailed()) {
+            return;
+        }
+        if (outcome.kind() == OutcomeKind.EXECUTED) {
+            succeed(request, outcome.result());
+        } else {
+            fail(request, exception(request, outcome.kind()));
         }
     }
 
@@ -275,18 +256,17 @@ final class ClientSession {
             return;
         }
         Result provisional = request.provisional;
-        Outcome failure = request.provisionalFailure;
+        OutcomeKind failure = request.provisionalFailure;
         request.provisional = null;
         request.provisionalFailure = null;
         if (settlement == Settlement.CONFIRMED && request.hasFailed()) {
             numbers.settle(number); // the caller has stopped waiting and the result was dropped; do not resend forever
         } else if (settlement == Settlement.CONFIRMED && provisional != null) {
             numbers.settle(number);
-            queue.release();
-            request.onSettled(provisional);
+            succeed(request, provisional);
         } else if (settlement == Settlement.CONFIRMED && failure != null) {
             numbers.settle(number);
-            answer(request, failure);
+            fail(request, exception(request, failure));
         } else {
             // Even a revoked input may be executed: a node that still has its entry can become the leader.
             numbers.onUnknown(number);
@@ -297,25 +277,19 @@ final class ClientSession {
      * Whether the outcome belongs to this session, rather than to a replaced session or an earlier process with the
      * same client id. Session id 0 means unspecified and is accepted.
      */
-    private boolean isOfThisSession(Outcome outcome) {
-        long sessionId = outcome.getSessionId();
+    private boolean isOfThisSession(OutcomeReader outcome) {
+        long sessionId = outcome.sessionId();
         return opened != null && (sessionId == 0 || sessionId == opened.getSessionId());
     }
 
-    private void answer(Request request, Outcome outcome) {
-        switch (outcome.getKind()) {
-            case EXECUTED -> {
-                queue.release();
-                request.onSettled(Results.of(outcome));
-            }
-            // The discarded outcome of a request with a key may have been a refusal.
-            case ANSWER_FORGOTTEN ->
-                fail(
-                        request,
-                        new IndeterminateException("result is no longer kept: requestNumber=" + request.requestNumber
-                                + ", executed=" + (request.key.isEmpty() ? "yes" : "unknown")));
-            default -> fail(request, Refusals.exception(outcome.getKind(), request.requestNumber));
+    /** Returns the exception for a final outcome that has no result. */
+    private static GroupClientException exception(Request request, OutcomeKind kind) {
+        if (kind != OutcomeKind.ANSWER_FORGOTTEN) {
+            return Refusals.exception(kind, request.requestNumber);
         }
+        // The discarded outcome of a request with a key may have been a refusal.
+        return new IndeterminateException("result is no longer kept: requestNumber=" + request.requestNumber
+                + ", executed=" + (request.key.isEmpty() ? "yes" : "unknown"));
     }
 
     /** Handles a request that was sent but did not enter the log. */
@@ -430,6 +404,11 @@ final class ClientSession {
         if (!request.hasFailed()) {
             fail(request, failure.apply(request));
         }
+    }
+
+    private void succeed(Request request, Result result) {
+        queue.release();
+        request.onSettled(result);
     }
 
     private void fail(Request request, GroupClientException failure) {

@@ -43,18 +43,29 @@ final class GroupPin implements NodeLink.Listener {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // comparing the messages' contents would slow down every frame
     public void onFrame(NodeLink link, NodeFrame frame) {
-        Welcome welcome = link.welcome();
-        if (welcome == null || welcome == accepted || admits(link, welcome, frame)) {
+        if (admits(link, frame.hasSessionOpened() || frame.hasAnswer() || frame.hasSubscribed())) {
             client.onFrame(link, frame);
         }
     }
 
-    private boolean admits(NodeLink link, Welcome welcome, NodeFrame frame) {
+    @Override
+    public void onOutcomes(NodeLink link, OutcomeReader outcomes) {
+        if (admits(link, true)) {
+            client.onOutcomes(link, outcomes);
+        }
+    }
+
+    /** Whether to deliver a frame. {@code isService} means that the frame serves a request of the client. */
+    @SuppressWarnings("ReferenceEquality") // comparing the messages' contents would slow down every frame
+    private boolean admits(NodeLink link, boolean isService) {
+        Welcome welcome = link.welcome();
+        if (welcome == null || welcome == accepted) {
+            return true;
+        }
         String found = welcome.getGroupIdentity();
         if (id.isEmpty()) {
-            if (link == serving || isService(frame)) {
+            if (link == serving || isService) {
                 serving = link;
                 id = found;
             }
@@ -68,10 +79,6 @@ final class GroupPin implements NodeLink.Listener {
             return false;
         }
         return true;
-    }
-
-    private static boolean isService(NodeFrame frame) {
-        return frame.hasSessionOpened() || frame.hasOutcomes() || frame.hasAnswer() || frame.hasSubscribed();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.dsfm.ratis.wire.FrameDecoder;
 import io.dsfm.ratis.wire.FrameEncoder;
 import io.dsfm.ratis.wire.Transport;
 import io.dsfm.ratis.wire.WireProtocol;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
@@ -45,8 +46,11 @@ final class NodeLink {
 
     /** Receives a link's events on the client's event loop. */
     interface Listener {
-        /** The node sent a frame. The first is always {@link Welcome}. */
+        /** The node sent a frame other than a batch of outcomes. The first is always {@link Welcome}. */
         void onFrame(NodeLink link, NodeFrame frame);
+
+        /** The node sent a batch of outcomes. The reader is valid only during the call. */
+        default void onOutcomes(NodeLink link, OutcomeReader outcomes) {}
 
         /** All frames received so far have been delivered. */
         default void onReadComplete(NodeLink link) {}
@@ -102,8 +106,11 @@ final class NodeLink {
                         if (tls != null) {
                             ch.pipeline().addLast(tls.connecting(ch.alloc(), dial, route.advertised()));
                         }
+                        FrameDecoder decoder = new FrameDecoder(NodeFrame.parser(), WireProtocol.NODE_FRAME_BYTES);
+                        decoder.shortcut(NodeLink.this::tryReadOutcomes);
                         ch.pipeline()
-                                .addLast(DECODER, new FrameDecoder(NodeFrame.parser(), WireProtocol.NODE_FRAME_BYTES))
+                                .addLast(DECODER, decoder)
+                                .addLast(SubmitEncoder.INSTANCE)
                                 .addLast(FrameEncoder.INSTANCE)
                                 .addLast(new FrameAdapter());
                     }
@@ -163,6 +170,11 @@ final class NodeLink {
         channel.write(frame, channel.voidPromise());
     }
 
+    /** Encodes the batch before it returns. */
+    void send(SubmitFrame batch) {
+        channel.write(batch, channel.voidPromise());
+    }
+
     void flush() {
         channel.flush();
     }
@@ -207,6 +219,26 @@ final class NodeLink {
             send(question);
             flush();
         }
+    }
+
+    /** Delivers a batch of outcomes straight from the receive buffer. All other frames reach {@link FrameAdapter}. */
+    private boolean tryReadOutcomes(ByteBuf in, int offset, int length) {
+        if (!isOpen() || length == 0 || !OutcomeReader.startsBatch(in.getByte(offset))) {
+            return false;
+        }
+        OutcomeReader outcomes =
+                OutcomeReader.tryRead(in.nioBuffer(offset, length).slice());
+        if (outcomes == null) {
+            return false;
+        }
+        onHeard();
+        listener.onOutcomes(this, outcomes);
+        return true;
+    }
+
+    private void onHeard() {
+        askedNanos = NOT_ASKED;
+        heardNanos = ClientClock.nanos();
     }
 
     private final class FrameAdapter extends SimpleChannelInboundHandler<NodeFrame> {
@@ -257,8 +289,7 @@ final class NodeLink {
                 onTunnelReply(frame);
                 return;
             }
-            askedNanos = NOT_ASKED;
-            heardNanos = ClientClock.nanos();
+            onHeard();
             if (frame.hasGoodbye()) {
                 GoodbyeReason reason = frame.getGoodbye().getReason();
                 isIncompatible = reason == GoodbyeReason.WRONG_GROUP || reason == GoodbyeReason.UNSUPPORTED_PROTOCOL;
@@ -278,7 +309,11 @@ final class NodeLink {
                 close("expected a welcome: kind=" + frame.getKindCase());
                 return;
             }
-            listener.onFrame(NodeLink.this, frame);
+            if (frame.hasOutcomes()) {
+                listener.onOutcomes(NodeLink.this, OutcomeReader.of(frame.getOutcomes()));
+            } else {
+                listener.onFrame(NodeLink.this, frame);
+            }
         }
 
         /** Restarts the response timeout after the TLS handshake, so that the welcome gets the full timeout. */

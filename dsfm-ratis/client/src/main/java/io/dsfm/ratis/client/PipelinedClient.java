@@ -16,7 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +36,7 @@ final class PipelinedClient implements GroupClient {
     private final EventLoop eventLoop;
     private final SubmitQueue queue;
     private final ClientAgent agent;
-    /** Whether the event loop has been woken but has not drained the queue yet. */
-    private final AtomicBoolean woken = new AtomicBoolean();
-
-    private final Runnable drain = this::drain;
+    private final Runnable drain;
     /** Completes when the client has stopped, with the termination future of its event loop. */
     private final CompletableFuture<Future<?>> ended = new CompletableFuture<>();
 
@@ -53,6 +49,7 @@ final class PipelinedClient implements GroupClient {
         long correlationId = IDS.nextLong();
         ClientSession session = new ClientSession(options.clientId(), correlationId, options.window(), queue);
         agent = new ClientAgent(transport, eventLoop, options, queue, session, new Random(correlationId));
+        drain = agent::onQueued;
     }
 
     static PipelinedClient start(ClientOptions options, Transport transport) {
@@ -82,7 +79,7 @@ final class PipelinedClient implements GroupClient {
 
     @Override
     public CompletableFuture<Result> submit(byte[] input, Duration deadline) {
-        return request(input, Release.GROUP, deadline);
+        return submit(newRequest(input, Release.GROUP, deadline));
     }
 
     @Override
@@ -92,23 +89,23 @@ final class PipelinedClient implements GroupClient {
 
     @Override
     public Submission submit(byte[] input, Release release, Duration deadline) {
-        Request request = request(input, release, deadline);
-        return new Submission(request.released, request);
-    }
-
-    private Request request(byte[] input, Release release, Duration deadline) {
-        return request(
-                input,
-                new SubmitOptions(requireNonNull(release, "release"), requireNonNull(deadline, "deadline"), null, ""));
+        Request request = newRequest(input, release, deadline);
+        Submission submission = request.newSubmission();
+        reserveAndEnqueue(request);
+        return submission;
     }
 
     @Override
     public CompletableFuture<Result> submit(byte[] input, SubmitOptions submit) {
-        return request(input, submit);
+        return submit(newRequest(input, submit));
     }
 
-    private Request request(byte[] input, SubmitOptions submit) {
-        Request request = newRequest(input, submit);
+    private Request submit(Request request) {
+        reserveAndEnqueue(request);
+        return request;
+    }
+
+    private void reserveAndEnqueue(Request request) {
         if (!queue.tryReserve()) {
             if (eventLoop.inEventLoop()) {
                 throw new IllegalStateException(
@@ -117,15 +114,19 @@ final class PipelinedClient implements GroupClient {
             GroupClientException failure = reserve(request.deadlineNanos);
             if (failure != null) {
                 request.fail(failure);
-                return request;
+                return;
             }
         }
-        return enqueue(request);
+        enqueue(request);
+    }
+
+    private static Request newRequest(byte[] input, Release release, Duration deadline) {
+        return new Request(input, release, ClientClock.after(requireNonNull(deadline, "deadline")));
     }
 
     private Request newRequest(byte[] input, SubmitOptions submit) {
         Duration deadline = requireNonNullElse(submit.deadline(), options.deadline());
-        return new Request(requireNonNull(input, "input"), submit, ClientClock.after(deadline));
+        return new Request(input, submit, ClientClock.after(deadline));
     }
 
     @Override
@@ -136,7 +137,11 @@ final class PipelinedClient implements GroupClient {
     @Override
     public @Nullable CompletableFuture<Result> trySubmit(byte[] input, SubmitOptions submit) {
         Request request = newRequest(input, submit);
-        return queue.tryReserve() ? enqueue(request) : null;
+        if (!queue.tryReserve()) {
+            return null;
+        }
+        enqueue(request);
+        return request;
     }
 
     @Override
@@ -186,18 +191,11 @@ final class PipelinedClient implements GroupClient {
         }
     }
 
-    private Request enqueue(Request request) {
-        queue.add(request);
-        if (!woken.get() && woken.compareAndSet(false, true)) {
+    private void enqueue(Request request) {
+        if (queue.add(request)) {
             // If the event loop has stopped, the queue is closed and has already failed the request.
             tryExecute(drain);
         }
-        return request;
-    }
-
-    private void drain() {
-        woken.set(false);
-        agent.onQueued();
     }
 
     private @Nullable GroupClientException reserve(long deadlineNanos) {

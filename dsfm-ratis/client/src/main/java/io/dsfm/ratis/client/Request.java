@@ -1,8 +1,9 @@
 package io.dsfm.ratis.client;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.dsfm.ratis.proto.Outcome;
+import io.dsfm.ratis.proto.OutcomeKind;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -46,16 +47,20 @@ final class Request extends CompletableFuture<Result> {
 
     final Release release;
 
-    /** Completes with the first released result, which may be provisional. */
-    final CompletableFuture<Result> released = new CompletableFuture<>();
+    /** Completes with the first released result, which may be provisional; null unless the caller asked for it. */
+    private @Nullable CompletableFuture<Result> released;
+
+    /** Links the requests in the {@link SubmitQueue}; null outside it. */
+    @Nullable
+    Request next;
 
     /** The released result that may still be revoked; null for none. */
     @Nullable
     Result provisional;
 
-    /** The provisional outcome, if it is not a result; null for none. */
+    /** The kind of the provisional outcome, if it is not a result; null for none. */
     @Nullable
-    Outcome provisionalFailure;
+    OutcomeKind provisionalFailure;
 
     /** Whether a transmission has asked the group to skip the number. */
     boolean isSkipSent;
@@ -67,27 +72,48 @@ final class Request extends CompletableFuture<Result> {
     final String caller;
 
     Request(byte[] input, Release release, long deadlineNanos) {
-        this(input, SubmitOptions.DEFAULT.withRelease(release), deadlineNanos);
+        this(input, release, "", "", deadlineNanos);
     }
 
     Request(byte[] input, SubmitOptions options, long deadlineNanos) {
-        this.input = input;
-        this.release = requireNonNullElse(options.release(), Release.GROUP);
-        this.key = requireNonNullElse(options.idempotencyKey(), "");
-        this.caller = key.isEmpty() ? "" : options.caller();
+        this(
+                input,
+                requireNonNullElse(options.release(), Release.GROUP),
+                requireNonNullElse(options.idempotencyKey(), ""),
+                options.caller(),
+                deadlineNanos);
+    }
+
+    private Request(byte[] input, Release release, String key, String caller, long deadlineNanos) {
+        this.input = requireNonNull(input, "input");
+        this.release = requireNonNull(release, "release");
+        this.key = key;
+        this.caller = key.isEmpty() ? "" : caller;
         this.deadlineNanos = deadlineNanos;
+    }
+
+    /** Adds a future for the first released result. Call it once, before the request is queued. */
+    Submission newSubmission() {
+        released = new CompletableFuture<>();
+        return new Submission(released, this);
     }
 
     void onProvisional(Result result) {
         provisional = result;
-        released.complete(result);
+        onReleased(result);
     }
 
     /** Completes the request with its final result. */
     void onSettled(Result result) {
         input = null;
-        released.complete(result);
+        onReleased(result);
         complete(result);
+    }
+
+    private void onReleased(Result result) {
+        if (released != null) {
+            released.complete(result);
+        }
     }
 
     /** Whether the caller's future has already failed. */
@@ -115,7 +141,9 @@ final class Request extends CompletableFuture<Result> {
     /** Fails the future. If the request is numbered, the group must skip the number. */
     void fail(GroupClientException failure) {
         input = null;
-        released.completeExceptionally(failure);
+        if (released != null) {
+            released.completeExceptionally(failure);
+        }
         completeExceptionally(failure);
     }
 }

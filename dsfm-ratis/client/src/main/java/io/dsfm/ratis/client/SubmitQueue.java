@@ -1,8 +1,8 @@
 package io.dsfm.ratis.client;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -10,13 +10,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hands requests from any thread to the client's event loop, and enforces the window with permits.
  *
+ * <p>The requests themselves are the nodes of a lock-free stack, so adding one allocates nothing. A drain takes the whole
+ * stack at once and reverses it.
+ *
  * <p>Threading: any thread adds; the event loop drains and releases permits.
  *
  * <p>Invariants: every queued request holds a permit, so the queue never exceeds the window.
  */
 final class SubmitQueue {
 
-    private final ConcurrentLinkedQueue<Request> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<@Nullable Request> newest = new AtomicReference<>();
     private final int window;
     private final Permits permits;
     /** Set once, when the queue stops accepting requests. */
@@ -57,12 +60,21 @@ final class SubmitQueue {
         permits.reduce(by);
     }
 
-    /** Adds a request that holds a permit. */
-    void add(Request request) {
-        queue.add(request);
+    /**
+     * Adds a request that holds a permit.
+     *
+     * @return whether the queue was empty. The caller must then schedule a drain; otherwise another caller does
+     */
+    boolean add(Request request) {
+        Request previous;
+        do {
+            previous = newest.get();
+            request.next = previous;
+        } while (!newest.compareAndSet(previous, request));
         if (ended != null) {
             failAll();
         }
+        return previous == null;
     }
 
     /** Why the queue has stopped accepting requests; null unless it has. */
@@ -72,10 +84,27 @@ final class SubmitQueue {
         return reason == null ? null : reason.get();
     }
 
-    synchronized void drain(Consumer<Request> taker) {
-        for (Request request = queue.poll(); request != null; request = queue.poll()) {
+    /** Takes the requests that are queued now, oldest first. */
+    void drain(Consumer<Request> taker) {
+        Request request = reverse(newest.getAndSet(null));
+        while (request != null) {
+            Request next = request.next;
+            request.next = null; // a future that the caller keeps must not retain other requests
             taker.accept(request);
+            request = next;
         }
+    }
+
+    private static @Nullable Request reverse(@Nullable Request first) {
+        Request reversed = null;
+        Request request = first;
+        while (request != null) {
+            Request next = request.next;
+            request.next = reversed;
+            reversed = request;
+            request = next;
+        }
+        return reversed;
     }
 
     /** Fails all queued and future requests with this exception. */

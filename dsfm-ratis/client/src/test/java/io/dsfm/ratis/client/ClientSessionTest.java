@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.ClientSession.Verdict;
 import io.dsfm.ratis.proto.Outcome;
+import io.dsfm.ratis.proto.OutcomeBatch;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
@@ -13,6 +14,7 @@ import io.dsfm.ratis.proto.Settlement;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ClientSessionTest {
@@ -27,7 +29,7 @@ class ClientSessionTest {
     void sendsNothingBeforeTheSessionIsOpen() {
         submit(100);
 
-        assertThat(session.nextBatch()).isNull();
+        assertThat(nextBatch()).isNull();
         assertThat(session.hasWork()).isTrue();
     }
 
@@ -47,7 +49,7 @@ class ClientSessionTest {
         session.onOpened(opened(1).toBuilder().setWindow(2).build());
 
         assertThat(numbers()).containsExactly(1L, 2L);
-        session.onOutcome(outcome(1, OutcomeKind.EXECUTED));
+        onOutcome(outcome(1, OutcomeKind.EXECUTED));
         assertThat(numbers()).containsExactly(3L);
         assertThat(queue.tryReserve()).isFalse();
     }
@@ -62,7 +64,7 @@ class ClientSessionTest {
                 .hasCauseInstanceOf(RefusedException.class)
                 .hasMessageContaining("leader=none, requestNumber=none, executed=no");
         session.onOpened(opened(1));
-        assertThat(session.nextBatch()).isNull();
+        assertThat(nextBatch()).isNull();
     }
 
     @Test
@@ -75,12 +77,12 @@ class ClientSessionTest {
 
         assertThatThrownBy(request::join).hasCauseInstanceOf(IndeterminateException.class);
         session.restart();
-        SubmitBatch batch = session.nextBatch();
+        SubmitBatch batch = nextBatch();
         assertThat(batch.getRequestsList()).singleElement().satisfies(submit -> {
             assertThat(submit.getRequestNumber()).isEqualTo(1);
             assertThat(submit.getSkip()).isTrue();
         });
-        session.onOutcome(outcome(1, OutcomeKind.EXECUTED));
+        onOutcome(outcome(1, OutcomeKind.EXECUTED));
         assertThat(session.hasWork()).isFalse();
     }
 
@@ -93,17 +95,17 @@ class ClientSessionTest {
         session.restart();
         assertThat(numbers()).containsExactly(1L);
 
-        session.onOutcome(
+        onOutcome(
                 outcome(1, OutcomeKind.SKIPPED).toBuilder().setProvisional(true).build());
         assertThat(session.hasWork()).isTrue();
-        session.onOutcome(Outcome.newBuilder()
+        onOutcome(Outcome.newBuilder()
                 .setClientId(CLIENT)
                 .setRequestNumber(1)
                 .setSettlement(Settlement.CONFIRMED)
                 .build());
 
         assertThat(session.hasWork()).isFalse();
-        assertThat(session.nextBatch()).isNull();
+        assertThat(nextBatch()).isNull();
     }
 
     @Test
@@ -115,7 +117,7 @@ class ClientSessionTest {
         session.restart();
         numbers();
 
-        session.onOutcome(Outcome.newBuilder()
+        onOutcome(Outcome.newBuilder()
                 .setClientId(CLIENT)
                 .setRequestNumber(1)
                 .setSettlement(Settlement.REVOKED)
@@ -130,7 +132,7 @@ class ClientSessionTest {
         Request request = submit(100);
         numbers();
 
-        session.onOutcome(Outcome.newBuilder()
+        onOutcome(Outcome.newBuilder()
                 .setClientId(CLIENT)
                 .setRequestNumber(1)
                 .setSettlement(Settlement.ABANDONED)
@@ -147,7 +149,7 @@ class ClientSessionTest {
         Request request = submit(100);
         numbers();
 
-        session.onOutcome(Outcome.newBuilder()
+        onOutcome(Outcome.newBuilder()
                 .setClientId(CLIENT)
                 .setRequestNumber(1)
                 .setSettlement(Settlement.REVOKED)
@@ -163,7 +165,7 @@ class ClientSessionTest {
         session.onOpened(opened(1));
         submitWithKey();
 
-        Submit sent = session.nextBatch().getRequests(0);
+        Submit sent = nextBatch().getRequests(0);
 
         assertThat(sent.getIdempotencyKey()).isEqualTo("k");
         assertThat(sent.getKeyOwner()).isEqualTo("alice");
@@ -181,9 +183,7 @@ class ClientSessionTest {
         session.onSupportsKeys(false);
         session.restart();
 
-        assertThat(session.nextBatch().getRequestsList())
-                .extracting(Submit::getSkip)
-                .containsExactly(true, true, false);
+        assertThat(nextBatch().getRequestsList()).extracting(Submit::getSkip).containsExactly(true, true, false);
         assertThatThrownBy(sentBefore::join).hasCauseInstanceOf(IndeterminateException.class);
         assertThat(reasonOf(unsent)).isEqualTo(RefusedException.Reason.KEYS_UNSUPPORTED);
     }
@@ -193,12 +193,13 @@ class ClientSessionTest {
         session.onSupportsKeys(true);
         session.onOpened(opened(1));
         Request request = submitWithKey();
+        Submission submission = request.newSubmission();
         numbers();
         Outcome reused = outcome(1, OutcomeKind.KEY_REUSED);
 
-        session.onOutcome(reused.toBuilder().setProvisional(true).build());
-        assertThat(request.released).isNotDone();
-        session.onOutcome(reused.toBuilder().setSettlement(Settlement.CONFIRMED).build());
+        onOutcome(reused.toBuilder().setProvisional(true).build());
+        assertThat(submission.released()).isNotDone();
+        onOutcome(reused.toBuilder().setSettlement(Settlement.CONFIRMED).build());
 
         assertThat(reasonOf(request)).isEqualTo(RefusedException.Reason.KEY_REUSED);
         assertThat(session.hasWork()).isFalse();
@@ -214,7 +215,7 @@ class ClientSessionTest {
         session.onRefused(refusal(1, RefusalReason.INVALID));
 
         assertThat(session.loss()).isNull();
-        assertThat(session.nextBatch().getRequests(0).getSkip()).isTrue();
+        assertThat(nextBatch().getRequests(0).getSkip()).isTrue();
     }
 
     @Test
@@ -242,9 +243,7 @@ class ClientSessionTest {
         assertThatThrownBy(request::join)
                 .hasCauseInstanceOf(RefusedException.class)
                 .hasMessageContaining("TOO_LARGE");
-        assertThat(session.nextBatch().getRequestsList())
-                .extracting(Submit::getSkip)
-                .containsExactly(true, false);
+        assertThat(nextBatch().getRequestsList()).extracting(Submit::getSkip).containsExactly(true, false);
     }
 
     @Test
@@ -279,7 +278,7 @@ class ClientSessionTest {
         numbers();
         Request waiting = submit(100);
 
-        session.onOutcome(outcome(1, OutcomeKind.SESSION_SUPERSEDED));
+        onOutcome(outcome(1, OutcomeKind.SESSION_SUPERSEDED));
 
         assertThatThrownBy(sent::join)
                 .hasCauseInstanceOf(SessionLostException.class)
@@ -297,11 +296,11 @@ class ClientSessionTest {
         numbers();
 
         assertThat(session.onOpened(opened(2))).isTrue();
-        session.onOutcome(outcome(1, OutcomeKind.SESSION_SUPERSEDED));
+        onOutcome(outcome(1, OutcomeKind.SESSION_SUPERSEDED));
 
         assertThat(session.loss()).isNull();
-        assertThat(session.nextBatch().getRequests(0).getSessionId()).isEqualTo(2);
-        session.onOutcome(outcome(1, OutcomeKind.EXECUTED));
+        assertThat(nextBatch().getRequests(0).getSessionId()).isEqualTo(2);
+        onOutcome(outcome(1, OutcomeKind.EXECUTED));
         assertThat(request.join().requestNumber()).isEqualTo(1);
         assertThat(session.onOpened(opened(1))).isFalse();
     }
@@ -339,8 +338,18 @@ class ClientSessionTest {
         return ((RefusedException) request.handle((result, failure) -> failure).join()).reason();
     }
 
+    private void onOutcome(Outcome outcome) {
+        session.onOutcomes(
+                OutcomeReader.of(OutcomeBatch.newBuilder().addOutcomes(outcome).build()));
+    }
+
+    private @Nullable SubmitBatch nextBatch() {
+        SubmitFrame batch = session.nextBatch();
+        return batch == null ? null : Frames.parse(batch);
+    }
+
     private List<Long> numbers() {
-        SubmitBatch batch = session.nextBatch();
+        SubmitBatch batch = nextBatch();
         return batch == null
                 ? List.of()
                 : batch.getRequestsList().stream().map(Submit::getRequestNumber).toList();

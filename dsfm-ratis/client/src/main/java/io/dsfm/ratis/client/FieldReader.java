@@ -1,0 +1,121 @@
+package io.dsfm.ratis.client;
+
+import static com.google.protobuf.WireFormat.WIRETYPE_FIXED32;
+import static com.google.protobuf.WireFormat.WIRETYPE_FIXED64;
+import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
+import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
+
+import com.google.protobuf.WireFormat;
+import java.nio.ByteBuffer;
+
+/**
+ * Reads Protobuf fields in place. Protobuf's own reader would copy a direct buffer first.
+ *
+ * <p>Each method takes {@code end}, the exclusive end of the enclosing message, and never reads beyond it.
+ *
+ * <p>Threading: single-threaded.
+ *
+ * <p>Failure: {@link UnusualEncoding}.
+ */
+final class FieldReader {
+
+    /** The bytes are malformed, or use a rare encoding such as a group. The generated parser can tell which. */
+    static final class UnusualEncoding extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private UnusualEncoding(int position) {
+            super("unusual Protobuf encoding: position=" + position);
+        }
+    }
+
+    private static final int INT_VARINT_BYTES_MAX = 5;
+    private static final byte[] EMPTY = {};
+
+    private final ByteBuffer bytes;
+    private int position;
+
+    FieldReader(ByteBuffer bytes) {
+        this.bytes = bytes;
+    }
+
+    int position() {
+        return position;
+    }
+
+    void seek(int newPosition) {
+        position = newPosition;
+    }
+
+    /** Reads a tag: the field number, followed by three bits for the wire type. */
+    int tag(int end) {
+        int tag = naturalNumber(end);
+        require(WireFormat.getTagFieldNumber(tag) != 0);
+        return tag;
+    }
+
+    static boolean isVarint(int tag) {
+        return WireFormat.getTagWireType(tag) == WIRETYPE_VARINT;
+    }
+
+    long varint(int end) {
+        long value = 0;
+        for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
+            byte next = nextByte(end);
+            value |= (next & 0x7fL) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+        require(nextByte(end) == 1); // the tenth byte holds only the highest bit
+        return value | Long.MIN_VALUE;
+    }
+
+    /** Reads the length of a nested message or of a bytes field, and returns where its content ends. */
+    int contentEnd(int end) {
+        return endOf(naturalNumber(end), end);
+    }
+
+    /** Skips the value that follows a tag. */
+    void skip(int tag, int end) {
+        switch (WireFormat.getTagWireType(tag)) {
+            case WIRETYPE_VARINT -> varint(end);
+            case WIRETYPE_LENGTH_DELIMITED -> seek(contentEnd(end));
+            case WIRETYPE_FIXED32 -> seek(endOf(Integer.BYTES, end));
+            case WIRETYPE_FIXED64 -> seek(endOf(Long.BYTES, end));
+            default -> throw new UnusualEncoding(position);
+        }
+    }
+
+    /** Copies a range without moving the position. */
+    byte[] copy(int start, int end) {
+        if (start == end) {
+            return EMPTY;
+        }
+        byte[] copy = new byte[end - start];
+        bytes.get(start, copy);
+        return copy;
+    }
+
+    private int naturalNumber(int end) {
+        int start = position;
+        long value = varint(end);
+        require(position - start <= INT_VARINT_BYTES_MAX && value <= Integer.MAX_VALUE);
+        return (int) value;
+    }
+
+    private int endOf(int length, int end) {
+        require(length <= end - position);
+        return position + length;
+    }
+
+    private byte nextByte(int end) {
+        require(position < end);
+        return bytes.get(position++);
+    }
+
+    private void require(boolean isUsual) {
+        if (!isUsual) {
+            throw new UnusualEncoding(position);
+        }
+    }
+}
