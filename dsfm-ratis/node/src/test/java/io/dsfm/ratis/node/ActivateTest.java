@@ -95,9 +95,10 @@ final class ActivateTest extends VersionedGroup {
             try (GroupClient client = group.client(8)) {
                 assertThat(count(pay(client, 1).get(0))).isEqualTo(21);
             }
-            assertThat(storedVersion("n1"))
+            assertThat(group.node("n1").parts().snapshots.isIdle())
                     .as("results of a single node would wait for a snapshot")
-                    .isEqualTo(1);
+                    .isTrue();
+            assertThat(storedVersion("n1")).isEqualTo(1);
             ask(group, "n1", NodeClient::snapshot);
             eventually("the data are of version 2", () -> storedVersion("n1") == 2);
             group.stop("n1");

@@ -72,32 +72,34 @@ final class VerifyTest extends ReplayedGroup {
     @Test
     void namesEachDamagedFileAndWhatToDo() throws Exception {
         group.start();
-        submit(4_000, 40);
-        group.digestsAt(4_000);
-        takeSnapshot("n2");
+        submit(1_000, 40);
+        group.digestsAt(1_000);
+        // Not at the leader, which would have a follower write one too. A gap before a snapshot is no damage.
+        String leader = group.awaitLeader();
+        String follower = group.othersThan(leader).get(0);
+        takeSnapshot(follower);
         stopAll();
-        Path segment = find("n1", "log_.*").get(1);
-        Path snapshot = find("n2", "snapshot\\.\\d+_\\d+").get(0);
+        Path segment = find(leader, "log_.*").get(1);
+        Path snapshot = find(follower, "snapshot\\.\\d+_\\d+").get(0);
 
         flip(segment);
         flip(snapshot);
 
-        assertThat(damage("n1")).singleElement().satisfies(finding -> {
+        assertThat(damage(leader)).singleElement().satisfies(finding -> {
             assertThat(finding.what()).contains(segment.toString()).contains("at byte ");
             assertThat(finding.remedy()).contains("move its data directory aside");
         });
-        assertThat(damage("n2")).singleElement().satisfies(finding -> {
+        assertThat(damage(follower)).singleElement().satisfies(finding -> {
             assertThat(finding.what()).contains(snapshot.toString()).contains("checksum mismatch");
             assertThat(finding.remedy()).startsWith("no action needed: the node starts from its log alone");
         });
         assertThat(FileCheck.of(segment).damage()).hasSize(1);
         assertThat(FileCheck.of(snapshot).damage()).hasSize(1);
-        group.start("n2");
-        group.start("n3");
-        group.awaitLeader(); // as was said of n2
+        group.startAllOf(group.othersThan(leader).toArray(String[]::new));
+        group.awaitLeader(); // the damaged snapshot needs no action
 
         Files.delete(segment);
-        assertThat(damage("n1"))
+        assertThat(damage(leader))
                 .singleElement()
                 .satisfies(finding -> assertThat(finding.what()).contains("are missing before "));
     }

@@ -96,7 +96,7 @@ final class SnapshotProtocol implements AutoCloseable {
             if (leaderTerm == ProgressSender.NOT_LEADING) {
                 turns = null;
                 followers.onSnapshots(Set.of(), Set.of());
-                follow(nowNanos);
+                follow(nowNanos, others.isEmpty());
                 return;
             }
             long committedIndex = execution.feed().committed().index();
@@ -115,8 +115,8 @@ final class SnapshotProtocol implements AutoCloseable {
         polls.forEach(poll -> send(schedule, leaderTerm, poll));
     }
 
-    private void follow(long nowNanos) {
-        snapshots.onSchedule(WAITING_FOR_TURN, false);
+    private void follow(long nowNanos, boolean isOnlyMember) {
+        snapshots.onSchedule(WAITING_FOR_TURN, isOnlyMember); // the only member is about to lead
         if (snapshots.waitingIndex() != Snapshots.NONE && nowNanos - scheduledNanos >= UNSCHEDULED_NANOS) {
             pause(0, false);
         }

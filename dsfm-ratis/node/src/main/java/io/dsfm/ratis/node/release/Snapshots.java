@@ -227,7 +227,7 @@ public final class Snapshots {
      * Records what the group's schedule has in store for this node.
      *
      * @param activity the progress text for the time before {@link #pause} or {@link #fetch}
-     * @param isAlone whether this node is the leader and no member could supply its snapshot
+     * @param isAlone whether this node leads, or is about to, and no member could supply its snapshot
      */
     public void onSchedule(String activity, boolean isAlone) {
         waitingFor = activity;
