@@ -47,7 +47,7 @@ final class ClientThreadsTest {
 
         assertThat(group.executed()).hasSize(CLIENTS);
         assertThat(names).hasSizeBetween(1, 3); // and this one, if the answer was there before the continuation
-        assertThat(node.closedClients).hasSize(CLIENTS);
+        FakeGroup.eventually(() -> node.closedClients.size() == CLIENTS);
     }
 
     @Test

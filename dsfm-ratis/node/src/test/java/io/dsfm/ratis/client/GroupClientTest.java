@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.gateway.FakeGroup;
 import io.dsfm.ratis.gateway.FakeNode;
@@ -83,6 +83,7 @@ class GroupClientTest {
 
         client.close();
 
+        FakeGroup.eventually(() -> !node.closedClients.isEmpty());
         assertThat(node.closedClients).containsExactly(5L);
     }
 
@@ -127,7 +128,9 @@ class GroupClientTest {
 
     @Test
     void doesNotBlockItsOwnThread() {
-        CompletableFuture<Integer> submitted = client.ready().thenApply(last -> {
+        client.ready().join();
+        group.lead(null); // an answer that is already there would run the callback on this thread
+        CompletableFuture<Integer> submitted = client.query(new byte[1]).thenApply(answer -> {
             int count = 0;
             while (client.trySubmit(new byte[1]) != null) {
                 count++;
@@ -137,6 +140,8 @@ class GroupClientTest {
                     .hasMessageContaining("window=1000");
             return count;
         });
+
+        group.lead(node);
 
         assertThat(submitted.join()).isEqualTo(1_000);
     }
@@ -207,9 +212,13 @@ class GroupClientTest {
 
     @Test
     void tellsWhatItFoundWhenTheDeadlinePasses() {
-        HostPort nobody = new HostPort("127.0.0.1", FreePorts.find(1).get(0));
+        HostPort nobody = new HostPort("127.0.0.1", TestPorts.find(1).get(0));
         try (GroupClient lost = GroupClient.connect(
                 new ClientOptions(List.of(nobody), FakeGroup.NAME, 6, 10, Duration.ofMillis(300)))) {
+            FakeGroup.eventually(() -> lost.ready()
+                    .handle((last, failure) -> String.valueOf(failure))
+                    .join()
+                    .contains("lastFailure=" + nobody));
             assertThatThrownBy(lost.ready()::join)
                     .hasCauseInstanceOf(RefusedException.class)
                     .hasMessageContaining("lastFailure=" + nobody);

@@ -359,7 +359,7 @@ final class ResultStreamTest {
                 .build())) {
             assertThat(stream.take(Duration.ofMillis(200))).isNull();
             assertThat(stream.disconnectedFor()).isGreaterThan(Duration.ofMillis(100));
-            assertThat(stream.lastFailure()).contains("127.0.0.1:1");
+            eventually(() -> String.valueOf(stream.lastFailure()).contains("127.0.0.1:1"));
             assertThat(stream.nextSequence()).isEqualTo(StreamOptions.OLDEST);
         }
     }

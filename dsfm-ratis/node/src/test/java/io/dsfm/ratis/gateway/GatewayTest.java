@@ -49,8 +49,8 @@ class GatewayTest {
     private static final NodeConfig.Timeouts SHORT = new NodeConfig.Timeouts(
             TIMEOUTS.electionMin(),
             TIMEOUTS.electionMax(),
-            Duration.ofMillis(100),
-            Duration.ofMillis(300),
+            Duration.ofSeconds(1),
+            Duration.ofMillis(1_200),
             TIMEOUTS.shutdown(),
             Duration.ofMillis(2),
             Duration.ofMillis(2));
@@ -168,6 +168,7 @@ class GatewayTest {
                 assertThat(fifth.goodbye()).isEqualTo(GoodbyeReason.TOO_MANY_CONNECTIONS);
             }
             first.close();
+            FakeGroup.eventually(() -> node.gateway().connections() <= 3);
 
             assertThat(eventuallyWelcomed()).isTrue();
         }

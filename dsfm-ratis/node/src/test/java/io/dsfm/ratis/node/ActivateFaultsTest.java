@@ -16,6 +16,10 @@ import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.VersionTried;
+import io.dsfm.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -232,9 +235,11 @@ final class ActivateFaultsTest extends VersionedGroup {
 
     @Test
     void aSnapshotThatIsBeingWrittenIsOfTheVersionBefore() throws Exception {
-        InstanceProfile slow = InstanceProfile.of("slow");
-        present = List.of(slow.named("one"), slow.named("two"));
-        try (TestGroup group = group(1, "").start()) {
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletableFuture<Void> mayEnd = new CompletableFuture<>();
+        present = List.of(PRESENT.named("one"), PRESENT.named("two"));
+        try (TestGroup group =
+                group(1, "").with(blockingAfterTen(begun, mayEnd)).start()) {
             try (GroupClient client = group.client()) {
                 pay(client, 10);
                 CompletableFuture<?> snapshot = CompletableFuture.runAsync(() -> {
@@ -244,17 +249,19 @@ final class ActivateFaultsTest extends VersionedGroup {
                         throw new AssertionError(e);
                     }
                 });
-                List<Instance> instances = group.node("n1").parts().execution.instances();
-                eventually("it is being written", () -> instances.stream().anyMatch(Instance::isBusyWithTask));
+                begun.get(60, TimeUnit.SECONDS);
                 pay(client, 1);
                 activate(group, 2);
                 assertThat(pay(client, 10)).allMatch(VersionedGroup::hasFee);
                 assertThat(snapshot).as("it is still being written").isNotDone();
+                mayEnd.complete(null);
                 snapshot.get(30, TimeUnit.SECONDS);
+            } finally {
+                mayEnd.complete(null);
             }
             long digest = group.digestsAt(21).get(0);
             assertThat(group.digestsAt(21)).containsExactly(digest, digest);
-            assertThat(versionsOfSnapshots("n1")).contains(1);
+            assertThat(versionsOfSnapshots(group)).contains(1);
 
             group.stop("n1");
             group.start("n1");
@@ -262,17 +269,31 @@ final class ActivateFaultsTest extends VersionedGroup {
         }
     }
 
-    private List<Integer> versionsOfSnapshots(String node) throws Exception {
-        try (Stream<Path> files = Files.walk(directory.resolve(node))) {
-            List<Path> snapshots = files.filter(
-                            file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"))
-                    .toList();
-            List<Integer> versions = new ArrayList<>();
-            for (Path snapshot : snapshots) {
-                versions.add(SnapshotFile.versionOf(snapshot));
+    /** Ledgers whose snapshot of ten inputs lasts until {@code mayEnd} completes. */
+    private static StateMachineCatalog blockingAfterTen(CompletableFuture<Void> begun, CompletableFuture<Void> mayEnd) {
+        return new StateMachineCatalog(List.of(new ForwardingProvider(LedgerMachine.provider("plain")) {
+            @Override
+            public StateMachine create() {
+                return new ForwardingMachine(super.create()) {
+                    @Override
+                    public void writeSnapshot(OutputStream out) throws IOException {
+                        if (ByteBuffer.wrap(query(ByteBuffer.allocate(0))).getLong() == 10) {
+                            begun.complete(null);
+                            mayEnd.join();
+                        }
+                        super.writeSnapshot(out);
+                    }
+                };
             }
-            return versions;
+        }));
+    }
+
+    private static List<Integer> versionsOfSnapshots(TestGroup group) throws Exception {
+        List<Integer> versions = new ArrayList<>();
+        for (Path snapshot : group.raftFiles("n1", "sm", "snapshot\\.\\d+_\\d+")) {
+            versions.add(SnapshotFile.versionOf(snapshot));
         }
+        return versions;
     }
 
     /** The next version runs in a process too, and is restored in one. */

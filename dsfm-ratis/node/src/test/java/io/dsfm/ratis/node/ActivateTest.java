@@ -142,10 +142,7 @@ final class ActivateTest extends VersionedGroup {
         try (TestGroup group = group(3, "").start();
                 GroupClient client = group.client()) {
             pay(client, 10);
-            String leader = group.awaitLeader();
-            if (leader.equals("n3")) {
-                ask(group, "n3", node -> node.transfer("n1"));
-            }
+            group.lead("n1");
             VersionTried tried = ask(group, "n3", node -> node.tryVersion(2));
             assertThat(tried.getProblem()).isEqualTo("it does not have version 2");
 
@@ -156,7 +153,7 @@ final class ActivateTest extends VersionedGroup {
                     "it says so",
                     () -> String.join("", group.status("n3").getWarningsList())
                             .contains("continues with application version 2, which this node does not have"));
-            assertThat(group.node("n3").isFitToLead()).isFalse();
+            eventually("it is unfit to lead", () -> !group.node("n3").isFitToLead());
             eventually(
                     "it keeps the log",
                     () -> group.status("n3").getCommitIndex()

@@ -44,7 +44,8 @@ final class AddedAgainTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFormerVoterWaitsUntilTheNextLeaderAddsIt(boolean isRestarted) throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain", "plain").start()) {
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain", "plain")
+                .start()) {
             submitMuch(group);
             String former = group.othersThan(group.awaitLeader()).get(0);
             removeAndEmpty(group, former);
@@ -71,7 +72,8 @@ final class AddedAgainTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aFormerVoterHasNoVoteForThoseWhoseLogsEndBeforeItLeft(boolean isRestarted) throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             submitMuch(group);
             String former = group.othersThan(group.awaitLeader()).get(0);
             removeAndEmpty(group, former);
@@ -93,7 +95,7 @@ final class AddedAgainTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theOnlyVoterOfLongAgoDoesNotElectItself(boolean isRestarted) throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain").start()) {
+        try (TestGroup group = TestGroup.withTimers(directory, "plain").start()) {
             submitMuch(group);
             group.join("n2", "plain");
             group.change(MemberAction.ADD_MEMBER, "n2");
@@ -117,7 +119,8 @@ final class AddedAgainTest {
     /** Ratis does not take it for one without a vote then, and cannot be told so before the leader says that it is a member. */
     @Test
     void aNodeThatWasStartedAgainWhileItWasAddedOutlastsASilentLeader() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             submitMuch(group);
             group.join("n4", "plain");
             CompletableFuture<Void> added = beginToAdd(group, "n4");

@@ -37,7 +37,7 @@ abstract class BackedUpGroup extends ReplayedGroup {
     }
 
     byte[] backUp(String node, boolean fromOldest) throws Exception {
-        long throughIndex = group.status(group.awaitLeader()).getCommitIndex();
+        long throughIndex = group.answeredIndex();
         try (NodeClient client = connect(node)) {
             return receive(client, client.backup(throughIndex, fromOldest).get(30, TimeUnit.SECONDS));
         }

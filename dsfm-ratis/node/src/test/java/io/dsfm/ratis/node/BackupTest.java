@@ -3,7 +3,6 @@ package io.dsfm.ratis.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.node.backup.Restore.Restored;
@@ -11,7 +10,6 @@ import io.dsfm.ratis.node.backup.format.BackupEntry;
 import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.proto.BackupPiece;
-import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.verify.BackupCheck;
 import io.dsfm.ratis.verify.Findings;
 import java.io.ByteArrayInputStream;
@@ -61,7 +59,7 @@ final class BackupTest extends BackedUpGroup {
         String node = group.othersThan(leader).get(0);
         group.isolate(node);
         submit(300, 20);
-        long throughIndex = group.status(leader).getCommitIndex();
+        long throughIndex = group.answeredIndex();
 
         try (NodeClient client =
                 NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.PATIENCE)) {
@@ -87,6 +85,7 @@ final class BackupTest extends BackedUpGroup {
                             .get(30, TimeUnit.SECONDS))
                     .hasMessageContaining("unknown backup");
             submit(4_000, 40);
+            group.awaitCaughtUp();
             List<BackupPiece> begun = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 begun.add(client.backup(0, false).get(30, TimeUnit.SECONDS));
@@ -107,8 +106,9 @@ final class BackupTest extends BackedUpGroup {
         group.start();
         submit(1_600, 40);
         long digest = group.digestsAt(1_600).get(0);
+        group.awaitCaughtUp();
         String leader = group.awaitLeader();
-        long throughIndex = group.status(leader).getCommitIndex();
+        long throughIndex = group.answeredIndex();
         try (NodeClient client = connect(group.othersThan(leader).get(0))) {
             BackupPiece first = client.backup(throughIndex, false).get(30, TimeUnit.SECONDS);
             assertThat(first.getLast()).isFalse();
@@ -127,17 +127,17 @@ final class BackupTest extends BackedUpGroup {
         group.start();
         submit(1_600, 40);
         long digest = group.digestsAt(1_600).get(0);
+        group.awaitCaughtUp();
         String source = group.awaitLeader();
-        try (GroupClient cutOff = group.clientOf(source);
+        try (RawConnection cutOff =
+                        new RawConnection(group.config(source).self().clientAddress());
                 NodeClient client = connect(source)) {
+            long session = cutOff.open(900).getSessionId();
             group.isolate(source);
-            for (int i = 0; i < 20; i++) {
-                cutOff.submit(LedgerMachine.input("of a minority"));
+            for (int number = 1; number <= 20; number++) {
+                cutOff.sendRequest(900, session, number, "of a minority");
             }
-            TestGroup.eventually("the source has what no majority has", () -> {
-                Status status = group.status(source);
-                return status.getLastLogIndex() > status.getCommitIndex();
-            });
+            TestGroup.eventually("the source has what no majority has", () -> sequence(source) > 1_600);
             BackupPiece first = client.backup(0, false).get(30, TimeUnit.SECONDS);
             assertThat(first.getLast()).isFalse();
             String next = group.awaitLeaderOtherThan(source);

@@ -67,7 +67,8 @@ final class ConfiguredMembersTest {
     /** Whoever keeps the files up to date does so for one that is away too. */
     @Test
     void nodesThatWereAwayDuringTheFirstChangeReturnWithWhicheverFile() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain", "plain", "plain", "plain").start()) {
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain", "plain", "plain", "plain")
+                .start()) {
             List<String> away = group.othersThan(group.awaitLeader()).subList(0, 2);
             List<NodeConfig.Member> configured = group.config("n1").members();
             awaitKept(group);
@@ -85,7 +86,8 @@ final class ConfiguredMembersTest {
             }
             assertThat(group.status(away.get(0)).getWarningsList())
                     .anyMatch(warning -> warning.contains("configuration lists the members [n1, n2, n3, n4, n5, n6]"));
-            assertThat(group.status(away.get(1)).getWarningsList()).isEmpty();
+            TestGroup.eventually(
+                    "the other has no warning", () -> group.status(away.get(1)).getWarningsCount() == 0);
         }
     }
 
@@ -113,7 +115,8 @@ final class ConfiguredMembersTest {
     /** Two are a majority by their old files, and a minority of the group that lives. */
     @Test
     void nodesThatLostTheirDisksDoNotBeginTheGroupAnewByTheirOldFiles() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
+                        .start();
                 GroupClient client = group.client()) {
             List<NodeConfig.Member> configured = group.config("n1").members();
             client.submit(input("before")).get(30, TimeUnit.SECONDS);
@@ -122,7 +125,7 @@ final class ConfiguredMembersTest {
                 group.change(MemberAction.ADD_MEMBER, node);
                 group.promote(node);
             }
-            TestGroup.eventually("n4 leads", () -> group.transfers(group.awaitLeader(), "n4"));
+            group.lead("n4");
             group.change(MemberAction.REMOVE_MEMBER, "n1");
             List.of("n1", "n2", "n3").forEach(group::stop);
 
@@ -185,7 +188,7 @@ final class ConfiguredMembersTest {
     /** As when a machine room moves: the list of a group that has changed its members names the old addresses. */
     @Test
     void allMembersMoveAtOnceWhileTheGroupStandsStill() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain").start()) {
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain").start()) {
             group.join("n3", "plain");
             group.change(MemberAction.ADD_MEMBER, "n3");
             group.promote("n3");

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.NodeConfig.Limits;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -27,19 +25,16 @@ final class DifferentLimitsTest {
     private static final Limits LOW =
             new Limits(1 << 10, OUTPUT_BYTES, 2 << 10, 1, 4, 65_536, 65_536, 10_000, 16 << 20);
 
-    /** Nobody is to be elected because this process has a pause. */
-    private static final Timeouts PATIENT = Timeouts.DEFAULT.withElection(Duration.ofSeconds(5), Duration.ofSeconds(6));
-
     @TempDir
     private Path directory;
 
     @Test
     void aNodeTakesFromOthersAndReadsFromItsLogWhatItWouldNotTakeFromClients() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").with(PATIENT)) {
+        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")) {
             group.with(HIGH).start("n1");
             group.with(LOW).start("n2");
             group.start("n3");
-            TestGroup.eventually("n1 leads", () -> leads(group, "n1"));
+            group.lead("n1");
             try (GroupClient client = group.clientOf("n1")) {
                 client.submit(new byte[LARGE_BYTES]).get(30, TimeUnit.SECONDS);
             }
@@ -54,18 +49,6 @@ final class DifferentLimitsTest {
             }
             assertLevel(group, 2);
         }
-    }
-
-    /** If another leads it is asked to hand over, and may fail to in time. */
-    private static boolean leads(TestGroup group, String node) {
-        String leader = group.awaitLeader();
-        return leader.equals(node)
-                || group.node(leader)
-                        .parts()
-                        .leadership
-                        .transfer(node)
-                        .handle((done, failure) -> failure == null)
-                        .join();
     }
 
     private static void assertLevel(TestGroup group, long sequence) {

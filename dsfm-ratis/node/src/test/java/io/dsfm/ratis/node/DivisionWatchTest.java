@@ -30,7 +30,8 @@ final class DivisionWatchTest {
 
     @Test
     void aNodeEndsWithAMessageWhenItsDivisionHasClosed() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "other", "plain").start()) {
             String leader = group.awaitLeader();
             DsfmNode node = group.node(group.othersThan(leader).get(0));
 
@@ -44,8 +45,10 @@ final class DivisionWatchTest {
 
     @Test
     void candidatesThatCouldNotWriteDownTheirVotesStandAgain() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start();
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "other", "plain")
+                        .start();
                 LoggedLines lines = new LoggedLines(DivisionMonitor.class, Level.WARN)) {
+            group.awaitCaughtUp();
             String leader = group.awaitLeader();
             List<Path> obstacles = new ArrayList<>();
             for (String node : group.othersThan(leader)) {

@@ -59,6 +59,7 @@ final class EmptiedNodeTest {
         try (TestGroup group = group().start();
                 GroupClient client = group.client()) {
             submit(client, 5);
+            group.awaitCaughtUp();
             String holder = group.awaitLeader();
             String behind = group.othersThan(holder).get(0);
             String emptied = group.othersThan(holder).get(1);
@@ -91,6 +92,7 @@ final class EmptiedNodeTest {
         try (TestGroup group = group().start();
                 GroupClient client = group.client()) {
             submit(client, 5);
+            group.awaitCaughtUp();
             List.of("n1", "n2", "n3").forEach(group::stop);
             empty("n2");
             empty("n3");
@@ -115,6 +117,7 @@ final class EmptiedNodeTest {
             try (GroupClient client = group.client()) {
                 submit(client, 5);
             }
+            group.awaitCaughtUp();
             List.of("n1", "n2", "n3").forEach(group::stop);
             empty("n2");
             empty("n3");
@@ -158,7 +161,7 @@ final class EmptiedNodeTest {
 
     @Test
     void dataWithoutTheLogAreRefused() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain")) {
+        try (TestGroup group = TestGroup.withTimers(directory, "plain")) {
             group.start();
             try (GroupClient client = group.client()) {
                 submit(client, 5);
@@ -182,7 +185,7 @@ final class EmptiedNodeTest {
             try (GroupClient client = group.client()) {
                 submit(client, 5);
             }
-            group.digestsAt(5);
+            group.awaitCaughtUp();
             String identity = identity("n1");
             List.of("n1", "n2", "n3").forEach(group::stop);
             empty("n2");
@@ -216,7 +219,7 @@ final class EmptiedNodeTest {
     }
 
     private TestGroup group() {
-        return new TestGroup(directory, "plain", "other", "plain");
+        return TestGroup.withTimers(directory, "plain", "other", "plain");
     }
 
     private String membership(String node) {

@@ -33,14 +33,6 @@ final class FallbackTest extends ReplayedGroup {
         group = new TestGroup(directory, variants);
     }
 
-    private void lead(String node) {
-        eventually(node + " leads", () -> {
-            String leader = group.awaitLeader();
-            return leader.equals(node)
-                    || group.transfers(leader, node) && group.node(node).isLeaderReady();
-        });
-    }
-
     private Execution execution(String node) {
         return group.node(node).parts().execution;
     }
@@ -154,7 +146,7 @@ final class FallbackTest extends ReplayedGroup {
     void aLeaderThatFailsAloneHandsOverAndLosesAgainAfterARestart() throws Exception {
         prepare("broken", "plain", "other");
         group.start();
-        lead("n1");
+        group.lead("n1");
         try (GroupClient client = group.client()) {
             assertThat(count(client, "stumble")).isEqualTo(1);
             assertThat(group.awaitLeaderOtherThan("n1")).isIn("n2", "n3");
@@ -179,7 +171,7 @@ final class FallbackTest extends ReplayedGroup {
     void theOnlyFollowerThatSucceedsTakesOver() throws Exception {
         prepare("broken", "broken", "plain");
         group.start();
-        lead("n1");
+        group.lead("n1");
         try (GroupClient client = group.client()) {
             assertThat(count(client, "stumble")).isEqualTo(1);
             assertThat(count(client, "fail")).isEqualTo(FALLBACK);
@@ -196,7 +188,7 @@ final class FallbackTest extends ReplayedGroup {
     void aFallbackDoesNotReplaceALostLeadersResultWhileTheOtherFollowerIsLate() throws Exception {
         prepare("broken", "plain", "other");
         group.with(NodeConfig.Release.COMMITTED).start();
-        lead("n2");
+        group.lead("n2");
         Instance broken = execution("n1").instances().get(0);
         Instance late = execution("n3").instances().get(0);
         try (GroupClient client = group.client()) {
@@ -227,7 +219,7 @@ final class FallbackTest extends ReplayedGroup {
     void aFallbackLosesToStoredResultsAfterTheWholeGroupHasRestarted() throws Exception {
         prepare("broken", "plain", "other");
         group.start();
-        lead("n2");
+        group.lead("n2");
         try (GroupClient client = group.client()) {
             assertThat(count(client, "stumble")).isEqualTo(1);
             eventually("n1 fails", () -> !execution("n1").isFit());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -24,8 +23,6 @@ final class GracefulShutdownTest {
     /** Where Ratis lets tests in before it begins to write the log. */
     private static final String LOG_WRITER = "SegmentedRaftLogWorker.runWorker";
 
-    private static final Timeouts HASTY = Timeouts.DEFAULT.withShutdown(Duration.ofMillis(300));
-
     @TempDir
     private Path directory;
 
@@ -41,7 +38,6 @@ final class GracefulShutdownTest {
     void aNodeThatCouldNotWriteWhatItAcknowledgedLeavesNoNote() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
                         .with(Release.COVERED)
-                        .with(HASTY)
                         .start();
                 GroupClient client = group.client()) {
             client.submit(input("written")).get(30, TimeUnit.SECONDS);
@@ -57,7 +53,7 @@ final class GracefulShutdownTest {
                     .index();
             CodeInjectionForTesting.put(
                     LOG_WRITER, (node, other, more) -> victim.equals(String.valueOf(node)) && stall());
-            DsfmNode stalled = group.start(victim);
+            DsfmNode stalled = group.withShutdown(Duration.ofMillis(300)).start(victim);
             TestGroup.eventually(
                     "its acknowledgement of what it cannot write",
                     () -> stalled.parts().recovery.acknowledged().index() >= index);

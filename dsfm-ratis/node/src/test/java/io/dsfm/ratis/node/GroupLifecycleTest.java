@@ -105,7 +105,8 @@ final class GroupLifecycleTest {
     @Test
     void anEmptyObserverWaitsForALeader() throws Exception {
         List<String> voters = List.of("n1", "n2", "n3");
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain", "plain").observedBy("n4")) {
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain", "plain")
+                .observedBy("n4")) {
             for (String voter : voters) {
                 group.start(voter);
             }

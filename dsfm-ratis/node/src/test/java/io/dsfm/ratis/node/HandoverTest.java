@@ -218,7 +218,7 @@ final class HandoverTest {
             activate(group, 2);
             payTen(group, 2, 20);
             digest = group.digestsAt(20).get(0);
-            long index = group.status("n1").getCommitIndex();
+            long index = group.answeredIndex();
             try (NodeClient node =
                     NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
                 backup = BackedUpGroup.receive(node, node.backup(index, true).get(30, TimeUnit.SECONDS));

@@ -54,6 +54,7 @@ final class IdempotencyKeysTest {
                 group.stop(old); // the very first key meets a group with a member down
                 first = client.submit(input("one"), KEY).join();
                 group.start(old);
+                group.awaitCaughtUp(); // the result is provisional until then
             }
             String leader = group.awaitLeader();
             group.stop(leader);

@@ -14,7 +14,6 @@ import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.proto.InstanceStatus;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -59,7 +58,7 @@ final class JarInstanceTest {
         List<InstanceProfile> instances =
                 List.of(PRESENT.from(jar).named("next"), PRESENT, InstanceProfile.of("other"));
         try (TestGroup group = new TestGroup(directory, "plain")
-                        .with(new Arbitration("agree:2", Dispute.HALT, Duration.ofSeconds(2)))
+                        .with(new Arbitration("agree:2", Dispute.HALT, TestGroup.PATIENCE))
                         .configure(config -> config.withInstances(instances))
                         .start();
                 GroupClient client = group.client()) {

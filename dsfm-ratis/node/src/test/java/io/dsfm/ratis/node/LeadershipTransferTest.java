@@ -7,14 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -26,9 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class LeadershipTransferTest {
 
-    /** So long that whoever stands does so because of a link, and not of a pause of this process. */
-    private static final Timeouts PATIENT = Timeouts.DEFAULT.withElection(Duration.ofSeconds(5), Duration.ofSeconds(6));
-
     @TempDir
     private Path directory;
 
@@ -39,7 +34,7 @@ final class LeadershipTransferTest {
             for (int i = 0; i < 3; i++) {
                 String leader = group.awaitLeader();
                 String next = leader.equals("n1") ? "n2" : leader.equals("n2") ? "n3" : "n1";
-                group.node(leader).parts().leadership.transfer(next).get(30, TimeUnit.SECONDS);
+                group.lead(next);
             }
             assertThat(load.finish()).hasSize(4);
         }
@@ -63,7 +58,6 @@ final class LeadershipTransferTest {
     void brokenLinksDoNotDeposeAHealthyLeader() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain+other", "other", "plain")
                         .throughProxies()
-                        .with(PATIENT)
                         .start();
                 Load load = new Load(group)) {
             String leader = group.awaitLeader();
@@ -84,11 +78,10 @@ final class LeadershipTransferTest {
 
     @Test
     void whatComesDuringATransferIsRefusedAndNotDropped() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
-                .with(PATIENT)
-                .start()) {
+        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start()) {
             String leader = group.awaitLeader();
             String other = group.othersThan(leader).get(0);
+            group.awaitCaughtUp();
             try (RawConnection connection =
                     new RawConnection(group.config(leader).self().clientAddress())) {
                 long session = connection.open(7).getSessionId();
@@ -125,7 +118,7 @@ final class LeadershipTransferTest {
     @Test
     void aLeaderThatIsStoppedHandsOverToTheOneThatHasExecutedWhatWasReleased() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
-                        .with(PATIENT)
+                        .withLongLease()
                         .start();
                 GroupClient client = group.client()) {
             String leader = group.awaitLeader();
@@ -138,6 +131,7 @@ final class LeadershipTransferTest {
                     "the leader knows who is behind",
                     () -> leadership.successors(30_000).equals(List.of(fit, behind)));
 
+            group.leaveElectionsToNodes();
             group.stop(leader);
 
             assertThat(group.awaitLeader()).isEqualTo(fit);
@@ -149,7 +143,7 @@ final class LeadershipTransferTest {
     @Test
     void whoeverHasTheLongestLogStandsFirstWhenTheLeadersProcessEnds() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
-                        .with(PATIENT)
+                        .withLongLease()
                         .start();
                 GroupClient client = group.client()) {
             String leader = group.awaitLeader();
@@ -162,6 +156,7 @@ final class LeadershipTransferTest {
             group.withhold(leader, designated);
             client.submit(input("on its way")).get(30, TimeUnit.SECONDS);
 
+            group.leaveElectionsToNodes();
             group.die(leader);
 
             String next = group.awaitLeaderOtherThan(leader);
@@ -173,9 +168,7 @@ final class LeadershipTransferTest {
 
     @Test
     void theLeadershipIsNotHandedToANodeThatIsKnownToBeBehind() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
-                        .with(PATIENT)
-                        .start();
+        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start();
                 GroupClient client = group.client()) {
             String leader = group.awaitLeader();
             String behind = group.othersThan(leader).get(0);
@@ -210,18 +203,15 @@ final class LeadershipTransferTest {
 
     @Test
     void aNewLeaderSaysSoOnceWithItsTermAndWhereItBegins() throws Exception {
-        // Nobody else is to be elected in between, on a busy machine either.
         try (LoggedLines logged = new LoggedLines(NodeEvents.class, Level.INFO);
-                TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
-                        .with(PATIENT)
-                        .start()) {
+                TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
             String first = group.awaitLeader();
             long term = group.status(first).getTerm();
             String said = "this node leads: node=" + first + ", group=test, term=" + term + ", fromIndex=";
             TestGroup.eventually("it says so", () -> count(logged, said) > 0);
             String second = group.othersThan(first).get(0);
-            group.node(first).parts().leadership.transfer(second).get(30, TimeUnit.SECONDS);
-            group.awaitLeaderOtherThan(first);
+            group.awaitCaughtUp();
+            group.lead(second);
             TestGroup.eventually(
                     "the next says so", () -> count(logged, "this node leads: node=" + second + ", group=test") > 0);
             assertThat(count(logged, said)).isEqualTo(1);

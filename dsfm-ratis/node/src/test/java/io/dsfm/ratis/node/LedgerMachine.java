@@ -28,7 +28,7 @@ import java.util.concurrent.locks.LockSupport;
  * answer otherwise; {@code long N} gives an event of N bytes; {@code take N} takes N milliseconds in the variant {@code
  * broken}. The variant {@code undoing} can return to earlier states. Of the variant {@code fragile} a process can make only
  * two, which gives no snapshot after three inputs, and ends with its process when it is given one with four. The variant
- * {@code slow} takes two seconds for a snapshot after ten inputs. The input {@code fail} gets the fallback reply -1
+ * {@code slow} is missing from the class path of other processes. The input {@code fail} gets the fallback reply -1
  * from every variant, and {@code stumble} only from {@code broken}.
  */
 class LedgerMachine implements StateMachine {
@@ -159,9 +159,6 @@ class LedgerMachine implements StateMachine {
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
         out.write(state(0));
-        if (variant.equals("slow") && count == 10) {
-            take(2_000);
-        }
         if (variant.equals("fragile") && count == 3) {
             throw new IllegalStateException("injected: no snapshot");
         }

@@ -43,7 +43,7 @@ final class LostEndTest {
     void aNodeThatLostAnAnsweredResultHelpsNobodyToLeadUntilItHasItAgain() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start()) {
             submit(group, 10);
-            group.digestsAt(10);
+            group.awaitCaughtUp();
             String victim = group.othersThan(group.awaitLeader()).get(0);
             stopAsByPowerCut(group, victim);
             tearLastRecord(victim);
@@ -83,7 +83,7 @@ final class LostEndTest {
     void aNodeThatHasResultsAndNoLogDoesNotStartAsANewOne() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain").start()) {
             submit(group, 10);
-            group.digestsAt(10);
+            group.awaitCaughtUp();
             group.stop("n2");
             Path raft = directory.resolve("n2").resolve("raft");
             Files.move(raft, directory.resolve("elsewhere"));

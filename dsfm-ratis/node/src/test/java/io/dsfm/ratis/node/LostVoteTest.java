@@ -27,7 +27,7 @@ final class LostVoteTest {
     void aGroupGoesOnAfterAllItsDisksWereFull() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start()) {
             submit(group, 10);
-            group.digestsAt(10);
+            group.awaitCaughtUp();
             List<String> nodes = List.of("n1", "n2", "n3");
             StoredVote before = StoredVote.read(vote("n1").getParent());
             for (String node : nodes) {
@@ -60,15 +60,18 @@ final class LostVoteTest {
     void aNodeAsksTheOthersIfItsMachineWasBootedSince() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start()) {
             submit(group, 10);
+            group.awaitCaughtUp();
             String victim = group.othersThan(group.awaitLeader()).get(0);
             group.stop(victim);
             forgetVote(victim);
             submit(group, 10);
 
+            group.isolate(victim); // so that it cannot recover yet
             DsfmNode back = group.start(victim);
 
             assertThat(Files.readString(directory.resolve(victim).resolve("membership")))
                     .contains("standing=joining");
+            group.heal();
             assertThat(group.digestsAt(20))
                     .hasSize(3)
                     .containsOnly(group.digestsAt(20).get(0));

@@ -3,11 +3,9 @@ package io.dsfm.ratis.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.NodeConfig.Limits;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,18 +17,14 @@ final class MajorityLossTest {
 
     private static final int PENDING_MAX = 16;
     private static final Limits SMALL = new Limits(1 << 10, 4 << 10, 4 << 10, 4, 1, PENDING_MAX, 65_536, 100, 16 << 20);
-    /** The leader goes on for so long without a majority. */
-    private static final Timeouts PATIENT = Timeouts.DEFAULT.withElection(Duration.ofSeconds(5), Duration.ofSeconds(8));
 
     @TempDir
     private Path directory;
 
     @Test
     void aLeaderWithoutAMajorityTakesSomeInputsRefusesTheRestAndGoesOnByItself() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
-                .with(SMALL)
-                .with(PATIENT)
-                .start()) {
+        try (TestGroup group =
+                new TestGroup(directory, "plain", "plain", "plain").with(SMALL).start()) {
             String leader = group.awaitLeader();
             try (RawConnection connection =
                     new RawConnection(group.config(leader).self().clientAddress())) {
@@ -64,7 +58,8 @@ final class MajorityLossTest {
     /** The other one lacks what the leader appended meanwhile. Ratis would have it wait for 10 s. */
     @Test
     void ofTwoNodesTheOnlyOneThatCanWinLeadsSoonAfterTheirLinkIsBack() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             String leader = group.awaitLeader();
             group.stop(group.othersThan(leader).get(0));
             try (RawConnection connection =
@@ -87,7 +82,8 @@ final class MajorityLossTest {
 
     @Test
     void theTimeWithoutALeaderIsCounted() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             String alone = group.othersThan(group.awaitLeader()).get(0);
             TestGroup.eventually("it knows a leader", () -> knowsLeader(group, alone));
             long before = leaderlessMillis(group, alone);

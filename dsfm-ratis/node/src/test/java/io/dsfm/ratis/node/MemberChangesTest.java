@@ -47,16 +47,18 @@ final class MemberChangesTest {
             assertThat(group.voters(first)).doesNotContain("n4");
 
             group.promote("n4");
-            TestGroup.eventually(
-                    "n4 leads", () -> group.awaitLeader().equals("n4") || group.transfers(group.awaitLeader(), "n4"));
+            group.lead("n4");
             group.change(MemberAction.REMOVE_MEMBER, first);
             group.node(first).awaitTermination();
             group.stop(first);
 
             assertThat(load.finish()).hasSize(3);
             for (String node : List.of("n4", group.othersThan(first).get(0))) {
-                assertThat(group.voters(node)).hasSize(3).contains("n4").doesNotContain(first);
-                assertThat(group.status(node).getVotersChanging()).isFalse();
+                TestGroup.eventually(
+                        node + " has seen the change commit",
+                        () -> !group.voters(node).contains(first)
+                                && !group.status(node).getVotersChanging());
+                assertThat(group.voters(node)).hasSize(3).contains("n4");
             }
         }
     }
@@ -69,7 +71,7 @@ final class MemberChangesTest {
             group.join("n2", "other");
             group.change(MemberAction.ADD_MEMBER, "n2");
             group.promote("n2");
-            TestGroup.eventually("n2 leads", () -> group.transfers("n1", "n2"));
+            group.lead("n2");
 
             group.change(MemberAction.REMOVE_MEMBER, "n1");
             group.stop("n1");
@@ -84,7 +86,10 @@ final class MemberChangesTest {
         try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start()) {
             String leader = group.awaitLeader();
             List<String> others = group.othersThan(leader);
+            group.awaitCaughtUp();
             group.stop(others.get(0));
+            MemberChanges changes = group.node(leader).parts().peers.changes();
+            TestGroup.eventually("the leader has noticed", () -> changes.isUnavailable(others.get(0)));
 
             assertThatThrownBy(() -> group.change(MemberAction.REMOVE_MEMBER, others.get(1)))
                     .hasMessageContaining(others.get(0) + " is unreachable")
@@ -174,7 +179,8 @@ final class MemberChangesTest {
     /** Ratis gives up all nodes that were added since the leader was elected when one more does not take the log. */
     @Test
     void aMemberThatWasAddedLatelyGetsTheLogWhileAnotherCannotBeAdded() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
+                        .start();
                 GroupClient client = group.client()) {
             group.join("n4", "plain");
             group.change(MemberAction.ADD_MEMBER, "n4");
@@ -210,7 +216,8 @@ final class MemberChangesTest {
     /** Ratis waits for it as well with each new node. */
     @Test
     void aNewNodeIsAddedThoughAnotherNewOneHasDied() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             group.join("n4", "plain");
             group.change(MemberAction.ADD_MEMBER, "n4");
             group.stop("n4");
@@ -228,7 +235,8 @@ final class MemberChangesTest {
     /** By its log it is no member yet when it starts again, so that Ratis has it wait until it is told that it is one. */
     @Test
     void aNodeThatIsStartedAgainWhileItIsAddedHasAVoteInTheEnd() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             submitMuch(group);
             CompletableFuture<Void> added = beginToAdd(group, "n4");
             group.isolate("n4");
@@ -250,7 +258,8 @@ final class MemberChangesTest {
     /** It has the entries, and does not vote: if the leader ended now, the others would be one vote short. */
     @Test
     void aNodeGetsNoVoteBeforeItKnowsThatItIsAMember() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             submitMuch(group);
             group.isolateWithFirstEntries("n4");
             CompletableFuture<Void> added = beginToAdd(group, "n4");
@@ -262,7 +271,7 @@ final class MemberChangesTest {
             EntryId last = group.node(group.awaitLeader()).parts().log.lastEntry();
             TestGroup.eventually(
                     "it has the log",
-                    () -> group.node("n4").parts().log.lastEntry().equals(last));
+                    () -> group.node("n4").parts().log.lastEntry().compareTo(last) >= 0);
 
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(1); // time enough to tell what it has executed
             do {
@@ -278,7 +287,8 @@ final class MemberChangesTest {
     /** The new leader knows nothing of it, and says so. */
     @Test
     void aNodeThatIsBeingAddedGoesOnWhenTheLeaderChanges() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             group.join("n5", "plain");
             group.change(MemberAction.ADD_MEMBER, "n5");
             group.change(MemberAction.REMOVE_MEMBER, "n5"); // the group's own list of members counts from now on
@@ -332,7 +342,8 @@ final class MemberChangesTest {
     /** The log that it gets names it as one that votes, and comes in several requests, so that Ratis takes it for one. */
     @Test
     void aFormerVoterIsAddedAgainWithAnEmptyDirectory() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
+                        .start();
                 GroupClient client = group.client()) {
             byte[] large = input("x".repeat(50_000));
             for (int i = 0; i < 200; i++) { // a request has 4 MiB
@@ -350,14 +361,15 @@ final class MemberChangesTest {
 
             String leader = group.awaitLeader();
             assertThat(group.voters(leader)).hasSize(3).contains(former);
-            TestGroup.eventually("it leads", () -> group.transfers(leader, former));
+            group.lead(former);
         }
     }
 
     /** Its log still names it, so that it stands for election. */
     @Test
     void aNodeThatWasRemovedWhileItWasDownEndsInOrderWhenItReturns() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             String removed = group.othersThan(group.awaitLeader()).get(0);
             TestGroup.eventually(
                     "it knows the group",
@@ -375,6 +387,8 @@ final class MemberChangesTest {
         try (TestGroup group = new TestGroup(directory, "plain", "plain").start()) {
             DsfmNode node = group.join("n3", "plain");
             group.change(MemberAction.ADD_MEMBER, "n3");
+            TestGroup.eventually(
+                    "it knows that it is a member", () -> !node.parts().join.isNew());
 
             group.change(MemberAction.REMOVE_MEMBER, "n3");
 
@@ -406,6 +420,7 @@ final class MemberChangesTest {
     void aMemberThatHasLostItsDataIsNoNewNode() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
             String member = group.othersThan(group.awaitLeader()).get(0);
+            group.awaitCaughtUp();
             group.stop(member);
             FileTree.delete(directory.resolve(member));
 
@@ -414,7 +429,7 @@ final class MemberChangesTest {
 
             group.stop(member);
             group.start(member);
-            TestGroup.eventually("it leads", () -> group.transfers(group.awaitLeader(), member));
+            group.lead(member);
         }
     }
 }

@@ -51,6 +51,7 @@ final class MonitoringTest {
                         .start();
                 GroupClient client = group.client()) {
             client.submit(input("one")).get(30, TimeUnit.SECONDS);
+            group.awaitCaughtUp();
             Map<String, Told> scraped = new TreeMap<>();
             for (String node : new String[] {"n1", "n2", "n3"}) {
                 scraped.putAll(scraped(get(group, node, "/metrics").body()));
@@ -113,24 +114,25 @@ final class MonitoringTest {
 
     @Test
     void aNodeIsReadyWhileItDoesItsPart() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "broken", "plain", "other")
+        try (TestGroup group = TestGroup.withTimers(directory, "broken", "plain", "other")
                         .withHttp()
                         .start();
                 GroupClient client = group.client()) {
-            String leader = group.awaitLeader();
             eventually("n2 is ready", () -> get(group, "n2", "/readyz").statusCode() == 200);
             eventually(
                     "the leader has looked at itself since it is one",
-                    () -> get(group, leader, "/readyz").body().equals("leader\n"));
+                    () -> get(group, group.awaitLeader(), "/readyz").body().equals("leader\n"));
 
             client.submit(input("one")).get(30, TimeUnit.SECONDS);
             // What ends a session leaves no result behind that would have to be released.
             try (GroupClient passing = group.client()) {
                 passing.submit(input("two")).get(30, TimeUnit.SECONDS);
             }
-            Readiness readiness = group.node(leader).parts().readiness;
-            eventually("its session has ended", () -> group.status(leader).getSessions() == 1);
+            eventually(
+                    "its session has ended",
+                    () -> group.status(group.awaitLeader()).getSessions() == 1);
             eventually("the leader does its part", () -> {
+                Readiness readiness = group.node(group.awaitLeader()).parts().readiness;
                 readiness.run();
                 readiness.run();
                 return readiness.ready().equals(new Readiness.Verdict(true, "leader"));

@@ -12,6 +12,7 @@ import io.dsfm.ratis.proto.MemberAction;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -85,7 +86,7 @@ final class ObserverTest {
     /** It counts for no majority, and nobody waits for it. */
     @Test
     void aGroupGoesOnWithoutItsObserversAndNotWithThemAlone() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
                         .observedBy("n3")
                         .start();
                 GroupClient client = group.client()) {
@@ -102,14 +103,15 @@ final class ObserverTest {
 
             group.stop("n2");
 
-            assertThat(client.submit(input("4"))).as("one of two that vote").isNotDone();
-            TimeUnit.SECONDS.sleep(2); // for an election, if there were one
-            assertThat(List.of("n1", "n3")).noneMatch(node -> group.node(node).isLeaderReady());
+            CompletableFuture<?> unanswered = client.submit(input("4"));
             TestGroup.eventually(
                     "neither is ready, and the observer knows no leader",
                     () -> !group.status("n1").getReady()
                             && !group.status("n3").getReady()
                             && group.status("n3").getMetricsOrThrow("raft.leaderKnown") == 0);
+            // That has taken several election timeouts.
+            assertThat(List.of("n1", "n3")).noneMatch(node -> group.node(node).isLeaderReady());
+            assertThat(unanswered).as("one of two that vote").isNotDone();
         }
     }
 }

@@ -16,12 +16,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /** Cuts nodes off from each other: what passes between a node that is cut off and another is lost, both ways. */
@@ -37,7 +39,9 @@ final class Partition {
     private final Set<String> earlier = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean losesAnswer = new AtomicBoolean();
     private final List<InstallSnapshotResult> installed = new CopyOnWriteArrayList<>();
+    private final Set<String> dead = ConcurrentHashMap.newKeySet();
     private volatile byte[] lastChunk = {};
+    private volatile Predicate<String> refusesPreVotes = node -> false;
 
     /** What a test does around an append of entries, on the network's thread. */
     interface Around {
@@ -55,7 +59,25 @@ final class Partition {
 
     /** As if the node's process had been killed: its links are reset, and nobody listens at its address. */
     void die(String node) {
+        dead.add(node);
         networks.get(node).close();
+    }
+
+    boolean isReachable(String node) {
+        return !cutOff.contains(node) && !dead.contains(node);
+    }
+
+    /** A node for which this holds answers no pre-vote, so it helps nobody whose election timeout has expired. */
+    void refusePreVotesAt(Predicate<String> condition) {
+        refusesPreVotes = condition;
+    }
+
+    private static boolean isPreVote(byte[] request) {
+        try {
+            return RequestVoteRequestProto.parseFrom(request).getPreVote();
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static boolean hasEntries(byte[] append) {
@@ -202,6 +224,7 @@ final class Partition {
     /** The network of {@code self}, as far as it is not cut off. */
     PeerNetwork around(String self, PeerNetwork network) {
         networks.put(self, network);
+        dead.remove(self);
         return new PeerNetwork() {
             @Override
             public void introduce(Introduction node) {
@@ -301,6 +324,9 @@ final class Partition {
             public CompletableFuture<byte[]> onAsk(String from, PeerMessage message, byte[] body) {
                 if (separates(self, from)) {
                     return CompletableFuture.failedFuture(new PeerException("cut off: node=" + from));
+                }
+                if (message == PeerMessage.REQUEST_VOTE && isPreVote(body) && refusesPreVotes.test(self)) {
+                    return CompletableFuture.failedFuture(new PeerException("has a leader: node=" + self));
                 }
                 if (message == PeerMessage.APPEND_ENTRIES && from.equals(lacking.get(self)) && hasEntries(body)) {
                     return CompletableFuture.failedFuture(new PeerException("withheld: node=" + self));

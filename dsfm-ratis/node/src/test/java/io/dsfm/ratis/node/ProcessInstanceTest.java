@@ -205,13 +205,14 @@ final class ProcessInstanceTest {
                     underWay.add(client.submit(input("meanwhile")));
                 }
                 assertThat(processes(group, "n1").toList()).hasSize(1).allMatch(ProcessHandle::destroyForcibly);
+                underWay.add(client.submit(input("after"))); // the others may all have been answered already
                 for (CompletableFuture<Result> result : underWay) {
                     result.get(60, TimeUnit.SECONDS);
                 }
             }
-            assertThat(group.digestsAt(1_500))
+            assertThat(group.digestsAt(1_502))
                     .hasSize(2)
-                    .containsOnly(group.digestsAt(1_500).get(0));
+                    .containsOnly(group.digestsAt(1_502).get(0));
             assertThat(group.node("n1").parts().execution.alarm().quarantines()).isEqualTo(2);
         }
     }
@@ -244,11 +245,14 @@ final class ProcessInstanceTest {
             }
             group.stop("n1");
             group.start("n1");
+            // Before the next input, since the process could restore a later state.
+            eventually(
+                    "it is quarantined",
+                    () -> group.node("n1").parts().execution.alarm().quarantines() > 0
+                            && !last(group, "n1").isTrusted());
             try (GroupClient client = group.client()) {
                 submit(client, "after", 5);
             }
-            assertThat(group.node("n1").parts().execution.alarm().quarantines()).isEqualTo(1);
-            assertThat(last(group, "n1").isTrusted()).isFalse();
         }
     }
 

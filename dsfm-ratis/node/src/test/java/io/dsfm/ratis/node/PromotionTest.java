@@ -39,7 +39,7 @@ final class PromotionTest {
 
             TestGroup.eventually(
                     "it follows with a timer", () -> division.getInfo().isFollower() && !isTimerHeldUp(division));
-            TestGroup.eventually("it leads", () -> group.transfers(group.awaitLeader(), "n4"));
+            group.lead("n4");
             assertThat(group.voters("n4")).hasSize(4);
         }
     }
@@ -47,7 +47,8 @@ final class PromotionTest {
     /** As after an election in which it reached nobody. */
     @Test
     void aPromotedNodeInALaterTermGetsEntriesAgain() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             group.join("n4", "plain");
             group.change(MemberAction.ADD_MEMBER, "n4");
             group.promote("n4");

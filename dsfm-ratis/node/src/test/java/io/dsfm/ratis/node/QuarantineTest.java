@@ -76,6 +76,7 @@ final class QuarantineTest {
             List<Long> digests = group.digestsAt(11);
             assertThat(digests).hasSize(9).containsOnly(digests.get(0));
             for (String node : NODES) {
+                eventually(node + " has compared the outputs", () -> quarantines(group, node) > 0);
                 assertThat(quarantines(group, node)).isEqualTo(1);
                 assertThat(group.node(node).parts().execution.alarm().count()).isPositive();
                 awaitAllTrusted(group, node);
@@ -86,11 +87,7 @@ final class QuarantineTest {
     @Test
     void aLeaderWhoseOnlyInstanceBreaksHandsOverAndIsNoCandidate() throws Exception {
         try (TestGroup group = new TestGroup(directory, "broken", "plain", "other").start()) {
-            String leader = group.awaitLeader();
-            if (!leader.equals("n1")) {
-                group.node(leader).parts().leadership.transfer("n1").get(30, TimeUnit.SECONDS);
-            }
-            eventually("n1 leads", () -> group.node("n1").isLeaderReady());
+            group.lead("n1");
             try (GroupClient client = group.client()) {
                 submit(client, "before", 5);
 
@@ -106,16 +103,17 @@ final class QuarantineTest {
 
     @Test
     void whoeverAsksAGroupWithoutAnyStateMachineLeftIsToldSo() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "broken", "broken", "broken").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "broken", "broken", "broken").start()) {
             group.awaitLeader();
             List<HostPort> addresses = group.config("n1").members().stream()
                     .map(NodeConfig.Member::clientAddress)
                     .toList();
             try (GroupClient client =
-                    GroupClient.connect(new ClientOptions(addresses, "test", 7, 10, Duration.ofSeconds(3)))) {
+                    GroupClient.connect(new ClientOptions(addresses, "test", 7, 10, TestGroup.PATIENCE))) {
                 submit(client, "before", 5);
 
-                assertThat(client.submit(input("throw")))
+                assertThat(client.submit(input("throw"), Duration.ofSeconds(3)))
                         .failsWithin(30, TimeUnit.SECONDS)
                         .withThrowableThat()
                         .withMessageContaining("the state machine of n")

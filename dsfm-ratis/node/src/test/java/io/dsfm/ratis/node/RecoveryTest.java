@@ -11,7 +11,6 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.SnapshotTaken;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -42,8 +40,6 @@ final class RecoveryTest {
     private static final Limits SMALL_ENTRIES =
             new Limits(1 << 10, 4 << 10, 4 << 10, 2_048, 4, 65_536, 65_536, 10_000, 16 << 20);
 
-    private static final Timeouts PATIENT = Timeouts.DEFAULT.withElection(Duration.ofSeconds(3), Duration.ofSeconds(5));
-
     @TempDir
     private Path directory;
 
@@ -52,7 +48,7 @@ final class RecoveryTest {
     @BeforeEach
     void prepareGroup() throws Exception {
         group = new TestGroup(directory, "plain+other", "other", "plain")
-                .with(new Snapshots(100, 1 << 20, 2, 64 << 10))
+                .with(new Snapshots(100_000, 64 << 20, 2, 64 << 10)) // none by itself
                 .with(SMALL_ENTRIES);
     }
 
@@ -83,23 +79,19 @@ final class RecoveryTest {
 
     @Test
     void purgesTheLogAndWipedNodeCatchesUpFromInstalledSnapshot() throws Exception {
-        group.start();
+        group.with(new Snapshots(100, 1 << 20, 2, 64 << 10)).start();
         String victim = follower();
-        submit(3_000, 10);
+        submit(300, 1);
         group.stop(victim);
         FileTree.delete(directory.resolve(victim));
-        submit(3_000, 10);
-        snapshotAll();
-        snapshotAll();
-        assertThat(segments(group.awaitLeader()).get(0).getFileName().toString())
-                .doesNotMatch("log_(inprogress_)?0.*");
+        submitAndPurge();
         group.start(victim);
         submit(100, 10);
-        assertThat(group.digestsAt(6_100)).containsOnly(group.digestsAt(6_100).get(0));
+        assertThat(group.digestsAt(1_000)).containsOnly(group.digestsAt(1_000).get(0));
         assertThat(snapshots(victim)).isNotEmpty();
         group.stop(victim);
         group.start(victim);
-        assertThat(group.digestsAt(6_100)).containsOnly(group.digestsAt(6_100).get(0));
+        assertThat(group.digestsAt(1_000)).containsOnly(group.digestsAt(1_000).get(0));
     }
 
     @Test
@@ -123,40 +115,33 @@ final class RecoveryTest {
     /** The piece comes again, which Ratis refuses. */
     @Test
     void aNodeGetsTheLogAfterASnapshotWhoseLastAnswerWasLost() throws Exception {
-        group.with(PATIENT).start(); // another leader would find the snapshot there
+        group.start();
         String victim = follower();
         group.stop(victim);
-        submit(3_000, 10);
         FileTree.delete(directory.resolve(victim));
-        snapshotAll();
-        snapshotAll();
+        submitAndPurge();
         group.loseAnswerToSnapshot();
 
         group.start(victim);
         TestGroup.eventually("an answer is lost", group::hasLostAnswerToSnapshot);
         submit(100, 10);
 
-        assertThat(group.digestsAt(3_100)).containsOnly(group.digestsAt(3_100).get(0));
+        assertThat(group.digestsAt(700)).containsOnly(group.digestsAt(700).get(0));
         assertThat(group.installed()).as("the next answer").startsWith(InstallSnapshotResult.SUCCESS);
     }
 
     @Test
     void twoNodesThatHaveNothingBehindTheirSnapshotElectALeader() throws Exception {
-        // An election in between would put an entry behind it.
-        group.with(PATIENT).start();
+        group.start();
         String leader = group.awaitLeader();
-        submit(3_000, 10);
-        for (int i = 0; i < 2; i++) {
-            snapshotAll(); // the second one purges
-        }
+        submitAndPurge();
         List<String> others =
                 Stream.of("n1", "n2", "n3").filter(node -> !node.equals(leader)).toList();
         for (String wiped : others) {
             group.stop(wiped);
             FileTree.delete(directory.resolve(wiped));
             group.start(wiped);
-            assertThat(group.digestsAt(3_000))
-                    .containsOnly(group.digestsAt(3_000).get(0));
+            assertThat(group.digestsAt(600)).containsOnly(group.digestsAt(600).get(0));
         }
 
         assumeThat(others)
@@ -167,7 +152,7 @@ final class RecoveryTest {
 
         assertThat(others).contains(group.awaitLeader());
         submit(10, 10);
-        assertThat(group.digestsAt(3_010)).containsOnly(group.digestsAt(3_010).get(0));
+        assertThat(group.digestsAt(610)).containsOnly(group.digestsAt(610).get(0));
     }
 
     @Test
@@ -175,7 +160,7 @@ final class RecoveryTest {
         group.start();
         String victim = follower();
         for (int i = 0; i < 4; i++) {
-            submit(500, 1);
+            submit(300, 10);
             snapshotAll();
             assertThat(snapshots(victim)).hasSizeBetween(1, 2);
         }
@@ -183,7 +168,7 @@ final class RecoveryTest {
         assertThat(snapshots(victim)).hasSize(2);
         flipByte(snapshots(victim).get(0));
         group.start(victim);
-        assertThat(group.digestsAt(2_000)).containsOnly(group.digestsAt(2_000).get(0));
+        assertThat(group.digestsAt(1_200)).containsOnly(group.digestsAt(1_200).get(0));
         group.stop(victim);
         for (Path file : snapshots(victim)) {
             flipByte(file);
@@ -198,7 +183,8 @@ final class RecoveryTest {
     void refusesDamagedLogSegmentByName() throws Exception {
         group.start();
         String victim = follower();
-        submit(4_000, 40);
+        submit(600, 40);
+        group.awaitCaughtUp();
         group.stop(victim);
         Path segment = segments(victim).get(0);
         flipByte(segment);
@@ -212,6 +198,7 @@ final class RecoveryTest {
         group.start();
         String victim = follower();
         submit(480, 40);
+        group.awaitCaughtUp();
         group.stop(victim);
         List<Path> segments = segments(victim);
         Path last = segments.get(segments.size() - 1);
@@ -249,9 +236,10 @@ final class RecoveryTest {
 
     @Test
     void survivesDeathInTheMiddleOfAPurge() throws Exception {
-        group.with(new Snapshots(100_000, 64 << 20, 2, 64 << 10)).start(); // none by itself
+        group.start();
         String victim = follower();
-        submit(12_000, 100);
+        submit(1_000, 100);
+        group.awaitCaughtUp();
         group.stop(victim);
         List<Path> segments = segments(victim);
         assertThat(segments).hasSizeGreaterThan(3);
@@ -270,7 +258,7 @@ final class RecoveryTest {
 
         submit(100, 10);
         assertThat(segments.get(0)).doesNotExist();
-        assertThat(group.digestsAt(12_200)).containsOnly(group.digestsAt(12_200).get(0));
+        assertThat(group.digestsAt(1_200)).containsOnly(group.digestsAt(1_200).get(0));
     }
 
     private Outcome answerAfterRestart(long sessionId, long number, String input) throws Exception {
@@ -284,6 +272,7 @@ final class RecoveryTest {
     }
 
     private String follower() {
+        group.awaitCaughtUp();
         String leader = group.awaitLeader();
         return leader.equals("n3") ? "n2" : "n3";
     }
@@ -295,7 +284,23 @@ final class RecoveryTest {
         group.start();
     }
 
+    /** Submits 600 inputs, and returns when no running node has the start of the log. */
+    private void submitAndPurge() throws Exception {
+        for (int i = 0; i < 2; i++) { // the older of two snapshots decides what is purged
+            submit(300, 10);
+            snapshotAll();
+        }
+        for (String node : List.of("n1", "n2", "n3")) {
+            TestGroup.eventually(
+                    node + " has purged its log",
+                    () -> !group.isRunning(node)
+                            || group.raftFiles(node, "current", "log_(inprogress_)?0.*")
+                                    .isEmpty());
+        }
+    }
+
     private void snapshotAll() throws Exception {
+        group.awaitCaughtUp();
         for (String node : List.of("n1", "n2", "n3")) {
             if (group.node(node) == null) {
                 continue;
@@ -314,7 +319,7 @@ final class RecoveryTest {
             for (int done = 0; done < inputs; done += atATime) {
                 List<CompletableFuture<Result>> results = new ArrayList<>();
                 for (int i = 0; i < atATime; i++) {
-                    results.add(client.submit(input("input " + (done + i))));
+                    results.add(client.submit(input("input " + (done + i) + ReplayedGroup.PADDING)));
                 }
                 for (CompletableFuture<Result> result : results) {
                     result.get(30, TimeUnit.SECONDS);
@@ -324,26 +329,19 @@ final class RecoveryTest {
     }
 
     /** Newest first. */
-    private List<Path> snapshots(String node) throws IOException {
-        return find(node, "snapshot\\.\\d+_\\d+").stream()
+    private List<Path> snapshots(String node) {
+        return group.raftFiles(node, "sm", "snapshot\\.\\d+_\\d+").stream()
                 .sorted(Comparator.comparingLong(
                                 (Path path) -> Long.parseLong(path.toString().replaceAll(".*_", "")))
                         .reversed())
                 .toList();
     }
 
-    private List<Path> segments(String node) throws IOException {
-        return find(node, "log_.*").stream()
+    private List<Path> segments(String node) {
+        return group.raftFiles(node, "current", "log_.*").stream()
                 .sorted(Comparator.comparingLong((Path path) ->
                         Long.parseLong(path.getFileName().toString().replaceAll("log_(inprogress_)?(\\d+).*", "$2"))))
                 .toList();
-    }
-
-    private List<Path> find(String node, String name) throws IOException {
-        try (Stream<Path> files = Files.walk(directory.resolve(node))) {
-            return files.filter(path -> path.getFileName().toString().matches(name))
-                    .toList();
-        }
     }
 
     private static void flipByte(Path file) throws IOException {

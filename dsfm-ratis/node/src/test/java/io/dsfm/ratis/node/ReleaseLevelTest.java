@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Submission;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.proto.ClientFrame;
@@ -18,7 +17,6 @@ import io.dsfm.ratis.proto.Settlement;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,9 +32,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ReleaseLevelTest {
 
     private static final long CLIENT = 100;
-    /** A lease lasts as long as the shortest election timeout; the leader goes on for as long as the longest. */
-    private static final Timeouts SHORT_LEASE =
-            Timeouts.DEFAULT.withElection(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     @TempDir
     private Path directory;
@@ -65,6 +60,7 @@ final class ReleaseLevelTest {
     void aLocalResultOfALeaderThatIsCutOffIsProvisionalAndRevoked() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain+other", "plain+other", "plain+other")
                 .with(Release.LOCAL)
+                .withLongLease()
                 .start()) {
             String old = group.awaitLeader();
             try (RawConnection connection = connect(group, old)) {
@@ -94,16 +90,15 @@ final class ReleaseLevelTest {
             String old = group.awaitLeader();
             try (RawConnection connection = connect(group, old)) {
                 long session = connection.open(CLIENT).getSessionId();
-                connection.submit(CLIENT, session, 1, "first");
                 group.isolate(old);
                 group.awaitLeaderOtherThan(old); // longer than a lease lasts
 
-                connection.sendRequest(CLIENT, session, 2, "refused, or kept back until it is cut");
+                connection.sendRequest(CLIENT, session, 1, "refused, or kept back until it is cut");
                 group.heal();
 
                 NodeFrame answer = connection.await(
-                        frame -> frame.hasRefusal() || frame.hasLeaderChanged() || isOutcome(frame, 2));
-                assertThat(isOutcome(answer, 2)).isFalse();
+                        frame -> frame.hasRefusal() || frame.hasLeaderChanged() || isOutcome(frame, 1));
+                assertThat(isOutcome(answer, 1)).isFalse();
             }
         }
     }
@@ -112,19 +107,18 @@ final class ReleaseLevelTest {
     void aLocalResultIsRefusedWhileTheLeaderHasNotHeardAMajorityLately() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
                 .with(Release.LOCAL)
-                .with(SHORT_LEASE)
                 .start()) {
             String leader = group.awaitLeader();
             try (RawConnection connection = connect(group, leader)) {
                 long session = connection.open(CLIENT).getSessionId();
-                connection.submit(CLIENT, session, 1, "first");
-                group.isolate(leader);
                 Leadership leadership = group.node(leader).parts().leadership;
+                TestGroup.eventually("it has a lease", () -> leadership.accepts(ReleaseLevel.LOCAL));
+                group.isolate(leader);
                 // It does not come back: nobody is heard.
                 TestGroup.eventually("the lease is over", () -> !leadership.accepts(ReleaseLevel.LOCAL));
 
-                connection.sendRequest(CLIENT, session, 2, "to be refused");
-                NodeFrame answer = connection.await(frame -> frame.hasRefusal() || isOutcome(frame, 2));
+                connection.sendRequest(CLIENT, session, 1, "to be refused");
+                NodeFrame answer = connection.await(frame -> frame.hasRefusal() || isOutcome(frame, 1));
 
                 assertThat(answer.getRefusal().getReason()).isEqualTo(RefusalReason.BUSY);
                 assertThat(answer.getRefusal().getDetail()).contains("lease has expired");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.Replay;
 import io.dsfm.ratis.replay.ReplayEnd;
@@ -17,7 +16,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,10 +30,6 @@ import org.junit.jupiter.api.Test;
 /** What a replay says of files that are damaged, or cut: it names them, and takes them for nothing else. */
 @Tag("slow")
 final class ReplayDamageTest extends ReplayedGroup {
-
-    /** There is to be one leader, with one segment, though this process may have a pause. */
-    private static final Timeouts PATIENT =
-            Timeouts.DEFAULT.withElection(Duration.ofMillis(1_500), Duration.ofMillis(2_500));
 
     private static final int READERS = 16;
 
@@ -111,7 +105,7 @@ final class ReplayDamageTest extends ReplayedGroup {
     @Test
     void refusesADamagedSegmentByNameAndPlace() throws Exception {
         group.start();
-        submit(4_000, 40);
+        submit(1_000, 40);
         stopAll();
         List<Path> segments = find("n1", "log_.*");
         assertThat(segments).hasSizeGreaterThan(2);
@@ -131,9 +125,9 @@ final class ReplayDamageTest extends ReplayedGroup {
     /** However the last file is cut, what is left is a beginning of the same history, or it is refused. */
     @Test
     void neverTakesACutOrChangedTailForSomethingElse() throws Exception {
-        group.with(PATIENT).start();
+        group.start();
         submit(60, 3);
-        group.digestsAt(60);
+        group.awaitCaughtUp();
         // A leader that stops hands over first, and the next one starts a segment: this one must not see that.
         String node = group.awaitLeader().equals("n1") ? "n2" : "n1";
         group.stop(node);

@@ -65,12 +65,14 @@ final class ReplayTest extends ReplayedGroup {
         group.start();
         submit(500, 10);
         long digest = group.digestsAt(500).get(0);
+        group.awaitCaughtUp();
 
         assertThat(replay("n1", FROM_FIRST, "other").last().digest()).isEqualTo(digest);
 
         Path copy = directory.resolve("elsewhere");
         copy(directory.resolve("n1"), copy);
         submit(500, 10);
+        group.awaitCaughtUp();
         assertThat(replay(copy, FROM_FIRST, "other").last().digest()).isEqualTo(digest);
         assertThat(replay("n1", FROM_FIRST, "other").last().digest())
                 .isEqualTo(group.digestsAt(1_000).get(0));
@@ -89,6 +91,7 @@ final class ReplayTest extends ReplayedGroup {
         long replays = 0;
         do {
             long before = released("n1");
+            group.awaitCaughtUp(); // the quorum may not have included n1's disk
             ReplayEnd end = replay("n1", FROM_FIRST, "plain", "other");
             assertThat(end.difference()).isEmpty();
             assertThat(end.last().sequence()).isGreaterThanOrEqualTo(before);
@@ -96,6 +99,7 @@ final class ReplayTest extends ReplayedGroup {
         } while (!load.isDone());
         load.get();
         assertThat(replays).isPositive();
+        group.awaitCaughtUp();
         assertThat(replay("n1", FROM_NEWEST, "other").last().digest())
                 .isEqualTo(group.digestsAt(5_000).get(0));
     }

@@ -153,6 +153,7 @@ abstract class ReplayedGroup {
             }
             return settled[0] >= sequence;
         });
+        group.awaitCaughtUp();
     }
 
     boolean isAhead(String node) {
@@ -181,6 +182,7 @@ abstract class ReplayedGroup {
     }
 
     void stopAll() {
+        group.awaitCaughtUp();
         List.of("n1", "n2", "n3").forEach(group::stop);
     }
 

@@ -92,7 +92,7 @@ final class RestoringNodeTest {
         mayRestore.countDown();
         assertThat(node.awaitRestored()).isTrue();
         assertSameStateAt(3 * INPUTS);
-        eventually("the node takes over", () -> node.isLeaderReady() || group.transfers(leader, slow));
+        group.lead(slow);
     }
 
     @Test

@@ -37,7 +37,8 @@ final class SecondGroupTest {
 
     @Test
     void aNodeThatStartedAGroupAloneServesNoOldClientAndStopsWhenItsGroupReturns() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
+                        .start();
                 GroupClient client = group.client()) {
             client.submit(input("one")).get(30, TimeUnit.SECONDS);
             group.digestsAt(1);
@@ -83,7 +84,8 @@ final class SecondGroupTest {
 
     @Test
     void aStaleDiskFromAnEarlierGroupStopsNobodyAndServesNothing() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
+        try (TestGroup group =
+                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             awaitId(group, "n3");
             NODES.forEach(group::stop);
             for (String node : NODES) {
@@ -118,7 +120,7 @@ final class SecondGroupTest {
     /** Otherwise the rest of a new group waits for the one node that knows that they have lost nothing. */
     @Test
     void everyFounderCanVouchForTheOthers() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain")
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
                 .configure(config -> config.with(Bootstrap.NEVER))
                 .start()) {
             eventually("n1 has bootstrapped the group", () -> {
@@ -137,7 +139,8 @@ final class SecondGroupTest {
     /** Raft would let it elect itself, since it needs nobody's vote. */
     @Test
     void aLoneEmptyNodeThatMustNotBootstrapNeverLeadsAndRejoinsOnceItsFileIsCorrected() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start();
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
+                        .start();
                 GroupClient client = group.client()) {
             client.submit(input("one")).get(30, TimeUnit.SECONDS);
             group.stop("n1");
@@ -152,8 +155,9 @@ final class SecondGroupTest {
             eventually(
                     "its election timeout has passed", () -> group.status("n1").getUptimeMillis() > waitedMillis);
             assertThat(group.status("n1").getTerm()).isZero();
-            assertThat(group.status("n1").getWarningsList())
-                    .anyMatch(warning -> warning.contains("has data of that group"));
+            eventually(
+                    "it says why",
+                    () -> group.status("n1").getWarningsList().toString().contains("has data of that group"));
 
             group.stop("n1");
             group.start("n1");

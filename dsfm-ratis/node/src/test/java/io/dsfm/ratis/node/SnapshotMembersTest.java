@@ -69,9 +69,6 @@ final class SnapshotMembersTest {
     }
 
     private static void changeLeader(TestGroup group) {
-        String old = group.awaitLeader();
-        String next = old.equals("n1") ? "n2" : "n1";
-        TestGroup.eventually("another leader", () -> !group.awaitLeader().equals(old) || group.transfers(old, next));
-        group.awaitLeaderOtherThan(old);
+        group.lead(group.awaitLeader().equals("n1") ? "n2" : "n1");
     }
 }

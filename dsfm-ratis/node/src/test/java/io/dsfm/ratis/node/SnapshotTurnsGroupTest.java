@@ -30,8 +30,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class SnapshotTurnsGroupTest {
 
     private static final List<String> NODES = List.of("n1", "n2", "n3");
-    /** Long enough that a busy machine does not change the leader. */
-    private static final Duration ELECTION = Duration.ofSeconds(1);
 
     private final GatedSnapshots gate = new GatedSnapshots();
 
@@ -43,23 +41,14 @@ final class SnapshotTurnsGroupTest {
     private long sequence;
 
     private void start(NodeConfig.Release level, String... variants) throws Exception {
-        NodeConfig.Timeouts usual = NodeConfig.Timeouts.DEFAULT;
-        NodeConfig.Timeouts timeouts = new NodeConfig.Timeouts(
-                ELECTION,
-                ELECTION.plusMillis(400),
-                usual.handshake(),
-                usual.idle(),
-                usual.shutdown(),
-                usual.replicationPause(),
-                usual.flushPause());
         group = new TestGroup(directory, variants)
                 .with(gate.catalog())
                 .with(level)
-                .with(timeouts)
                 .start();
         group.awaitLeader();
         client = group.client();
         submit(5);
+        group.awaitCaughtUp();
     }
 
     @AfterEach
@@ -207,6 +196,7 @@ final class SnapshotTurnsGroupTest {
 
         gate.failing.add("n1");
         assertThatThrownBy(() -> await(take("n1"))).hasMessageContaining("injected");
+        eventually("both views are released", () -> gate.releases.size() >= 2);
         assertThat(gate.releases).hasSize(2).allMatch(thread -> thread.startsWith("instance-"));
 
         List<Long> before = group.digestsAt(sequence);

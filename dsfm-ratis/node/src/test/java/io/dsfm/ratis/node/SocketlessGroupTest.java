@@ -47,8 +47,12 @@ class SocketlessGroupTest {
         List<NodeConfig.Member> members = start("n1", "n2", "n3");
         try (GroupClient client = connect(members)) {
             Result first = submit(client, "one");
-            DsfmNode leader =
-                    nodes.stream().filter(DsfmNode::isLeaderReady).findFirst().orElseThrow();
+            List<DsfmNode> leaders = new ArrayList<>();
+            TestGroup.eventually(
+                    "a leader",
+                    () -> leaders.addAll(
+                            nodes.stream().filter(DsfmNode::isLeaderReady).toList()));
+            DsfmNode leader = leaders.get(0);
             nodes.remove(leader);
             leader.close();
             Result second = submit(client, "two");

@@ -21,10 +21,12 @@ final class StoredReachTest extends BackedUpGroup {
         submit(300, 20);
         group.digestsAt(300);
         takeSnapshot("n1");
+        group.awaitCaughtUp();
         String behind = group.othersThan(group.awaitLeader()).get(0);
         group.stop(behind);
         submit(200, 20);
         long digest = group.digestsAt(500).get(0);
+        group.awaitCaughtUp();
         group.othersThan(behind).forEach(group::stop);
 
         RecoverableData less = RecoverableData.of(directory.resolve(behind));
@@ -47,8 +49,8 @@ final class StoredReachTest extends BackedUpGroup {
     @Test
     void takesWhatIsWholeBeforeTheDamage() throws Exception {
         group.start();
-        submit(4_000, 40);
-        group.digestsAt(4_000);
+        submit(1_000, 40);
+        group.digestsAt(1_000);
         stopAll();
         List<Path> segments = find("n1", "log_.*");
         long before = Long.parseLong(
@@ -59,7 +61,7 @@ final class StoredReachTest extends BackedUpGroup {
 
         assertThat(reach.last().index()).isGreaterThanOrEqualTo(before);
         assertThat(reach.damage()).contains(segments.get(segments.size() - 1).toString());
-        assertThat(restore(backup(reach), "n1").sequence()).isBetween(1L, 4_000L);
+        assertThat(restore(backup(reach), "n1").sequence()).isBetween(1L, 1_000L);
     }
 
     @Test

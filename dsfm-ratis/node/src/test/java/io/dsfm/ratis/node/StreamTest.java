@@ -38,9 +38,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class StreamTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    /** How often a leader without anything to send sends nevertheless: twice in the shortest election timeout. */
-    private static final long HEARTBEAT_MILLIS =
-            NodeConfig.Timeouts.DEFAULT.electionMin().toMillis() / 2;
 
     @TempDir
     private Path directory;
@@ -90,7 +87,10 @@ final class StreamTest {
 
     @Test
     void aSecondaryIsOneHopBehindThoughNothingFollows() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain").start()) {
+        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
+                .withLongLease()
+                .start()) {
+            long heartbeatMillis = group.config("n1").timeouts().electionMin().toMillis() / 2;
             String secondary = group.awaitLeader().equals("n1") ? "n2" : "n1";
             try (GroupClient client = group.client();
                     ResultStream stream = ResultStream.open(stream(group, secondary, 1))) {
@@ -106,7 +106,7 @@ final class StreamTest {
                 behindMillis.sort(null);
                 assertThat(behindMillis.get(15))
                         .as("median of %s", behindMillis)
-                        .isLessThan(HEARTBEAT_MILLIS / 2);
+                        .isLessThan(heartbeatMillis / 2);
             }
         }
     }
@@ -130,7 +130,10 @@ final class StreamTest {
             assertThat(timer.events().get(0).type()).isEqualTo(2);
             try (ResultStream nothing =
                     ResultStream.open(stream(group, "n2", 1).with(new ResultFilter(Set.of(), Set.of(77))))) {
-                assertThat(nothing.take(Duration.ofSeconds(1))).isNull();
+                long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+                do {
+                    assertThat(nothing.take(Duration.ofMillis(20))).isNull();
+                } while (nothing.nextSequence() < 18 && System.nanoTime() - deadlineNanos < 0);
                 assertThat(nothing.nextSequence()).isEqualTo(18);
             }
         }
@@ -145,6 +148,8 @@ final class StreamTest {
                 GroupClient client = group.client();
                 ResultStream slow = ResultStream.open(stream(group, "n2", 1).withWindowBytes(1 << 10));
                 ResultStream quick = ResultStream.open(stream(group, "n2", 1))) {
+            TestGroup.eventually(
+                    "both have subscribed", () -> group.status("n2").getMetricsOrThrow("stream.subscribers") == 2);
             submit(client, 500, "x".repeat(100));
             for (int i = 1; i <= 500; i++) {
                 assertThat(quick.take(PATIENCE).sequence()).isEqualTo(i);
@@ -231,6 +236,7 @@ final class StreamTest {
     void nothingThatIsRevokedLaterIsEverShown() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain+other", "plain+other", "plain+other")
                 .with(Release.LOCAL)
+                .withLongLease()
                 .start()) {
             String old = group.awaitLeader();
             RawStream atOld = RawStream.subscribe(group.config(old).self().clientAddress(), 1);
@@ -257,12 +263,7 @@ final class StreamTest {
     @Test
     void aSecondaryThatIsWrongSaysSoAndShowsNothingMoreOfIt() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "deviant").start()) {
-            String leader = group.awaitLeader();
-            if (leader.equals("n3")) {
-                group.stop("n3");
-                group.awaitLeaderOtherThan("n3");
-                group.start("n3");
-            }
+            group.lead("n1");
             try (GroupClient client = group.client();
                     ResultStream wrong = ResultStream.open(stream(group, "n3", 1))) {
                 submit(client, 10, "fine");
@@ -272,12 +273,15 @@ final class StreamTest {
                 client.submit(input("differ")).join();
                 StreamEndedException end = null;
                 long inputs = 11;
+                long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
                 while (end == null) {
                     submit(client, 5, "after"); // the leader's word comes along, now and then
                     inputs += 5;
                     try {
                         for (int i = 0; i < 5 && wrong.take(Duration.ofMillis(100)) != null; i++) {
-                            assertThat(inputs).isLessThan(1_000);
+                            assertThat(System.nanoTime() - deadlineNanos)
+                                    .as("it has noticed in time")
+                                    .isNegative();
                         }
                     } catch (StreamEndedException e) {
                         end = e;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.MembersDigest;
@@ -16,6 +16,7 @@ import io.dsfm.ratis.config.NodeConfig.Role;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
+import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberAction;
@@ -24,37 +25,50 @@ import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.tls.ClientTls;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.jspecify.annotations.Nullable;
 
-/** A group of nodes in this process, on real sockets and files, for tests. */
+/**
+ * A group of nodes in this process, on real sockets and files, for tests. It keeps its leader on an overloaded machine
+ * (see {@link Elections}), unless the test sets the timeouts.
+ */
 final class TestGroup implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Path directory;
     private String name = "test";
     private final List<Member> members = new ArrayList<>();
     private final Map<String, List<String>> variants = new LinkedHashMap<>();
-    private final Map<String, DsfmNode> nodes = new LinkedHashMap<>();
+    private final Map<String, DsfmNode> nodes = new ConcurrentSkipListMap<>();
     private final Map<String, LinkProxy> proxies = new LinkedHashMap<>();
-    private Timeouts timeouts = Timeouts.DEFAULT;
+    private Timeouts timeouts = Elections.STEADY;
+    private final Elections elections = new Elections(this::reachable);
     private Limits limits = Limits.DEFAULT;
     private Snapshots snapshots = Snapshots.DEFAULT;
     private SessionLimits sessions = SessionLimits.DEFAULT;
@@ -69,12 +83,47 @@ final class TestGroup implements AutoCloseable {
 
     TestGroup(Path directory, String... variantsOfNodes) {
         this.directory = directory;
-        List<Integer> ports = FreePorts.find(2 * variantsOfNodes.length);
+        List<Integer> ports = TestPorts.find(2 * variantsOfNodes.length);
         for (int i = 0; i < variantsOfNodes.length; i++) {
             String node = "n" + (i + 1);
             members.add(new Member(node, local(ports.get(2 * i)), local(ports.get(2 * i + 1))));
             variants.put(node, List.of(variantsOfNodes[i].split("\\+")));
         }
+        partition.refusePreVotesAt(node -> reachable().stream()
+                .anyMatch(one -> one.log.isLeader() && !one.config.node().equals(node)));
+        if (variantsOfNodes.length == 1) {
+            with(Timeouts.DEFAULT); // nobody can depose it
+        }
+    }
+
+    /** A group with the default timeouts, for tests of what happens when they expire. */
+    static TestGroup withTimers(Path directory, String... variantsOfNodes) {
+        return new TestGroup(directory, variantsOfNodes).with(Timeouts.DEFAULT);
+    }
+
+    private List<NodeParts> reachable() {
+        return nodes.entrySet().stream()
+                .filter(entry -> partition.isReachable(entry.getKey())
+                        && !entry.getValue().termination().isDone())
+                .map(entry -> entry.getValue().parts())
+                .toList();
+    }
+
+    /** Heartbeats are seconds apart, and a lease outlasts a pause of this process. */
+    TestGroup withLongLease() {
+        timeouts = timeouts.withElection(Duration.ofSeconds(5), timeouts.electionMax());
+        return this;
+    }
+
+    /** Nodes that start from now on give up a graceful shutdown after this time. */
+    TestGroup withShutdown(Duration bound) {
+        timeouts = timeouts.withShutdown(bound);
+        return this;
+    }
+
+    /** Only the nodes start elections from now on. */
+    void leaveElectionsToNodes() {
+        elections.close();
     }
 
     /** The group has this name. */
@@ -85,7 +134,7 @@ final class TestGroup implements AutoCloseable {
 
     /** Each node has a port for browsers and monitoring too. */
     TestGroup withHttp() {
-        List<Integer> ports = FreePorts.find(members.size());
+        List<Integer> ports = TestPorts.find(members.size());
         members.replaceAll(member ->
                 new Member(member.node(), member.raftAddress(), member.clientAddress(), local(ports.remove(0))));
         return this;
@@ -150,7 +199,10 @@ final class TestGroup implements AutoCloseable {
         return this;
     }
 
+    /** The nodes have these timeouts, and nothing else starts or prevents elections. */
     TestGroup with(Timeouts bounds) {
+        leaveElectionsToNodes();
+        partition.refusePreVotesAt(node -> false);
         timeouts = bounds;
         return this;
     }
@@ -196,9 +248,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     TestGroup start() throws Exception {
-        for (Member member : members) {
-            start(member.node());
-        }
+        startAllOf(members.stream().map(Member::node).toArray(String[]::new));
         return this;
     }
 
@@ -207,30 +257,42 @@ final class TestGroup implements AutoCloseable {
     }
 
     DsfmNode start(String node, NodeConfig config) throws Exception {
-        DsfmNode started = DsfmNode.start(
-                config,
-                catalog,
-                partition.around(
-                        node,
-                        Surroundings.ofSockets(config, MembersDigest.of(members))
-                                .network()));
-        nodes.put(node, started);
-        return started;
+        return add(
+                node,
+                () -> DsfmNode.start(
+                        config,
+                        catalog,
+                        partition.around(
+                                node,
+                                Surroundings.ofSockets(config, MembersDigest.of(members))
+                                        .network())));
+    }
+
+    private DsfmNode add(String node, Callable<DsfmNode> starter) throws Exception {
+        elections.start();
+        elections.lock.lock();
+        try {
+            DsfmNode started = starter.call();
+            nodes.put(node, started);
+            return started;
+        } finally {
+            elections.lock.unlock();
+        }
     }
 
     /** Starts a node with other state machines, without waiting for it to restore its state. */
     DsfmNode launch(String node, StateMachineCatalog catalog) throws Exception {
         NodeConfig config = config(node);
         Surroundings surroundings = Surroundings.ofSockets(config, MembersDigest.of(members));
-        DsfmNode launched = DsfmNode.launch(
-                config, false, catalog, surroundings.with(partition.around(node, surroundings.network())));
-        nodes.put(node, launched);
-        return launched;
+        return add(
+                node,
+                () -> DsfmNode.launch(
+                        config, false, catalog, surroundings.with(partition.around(node, surroundings.network()))));
     }
 
     /** Starts a new node, which waits until the group adds it. */
     DsfmNode join(String node, String variant) throws Exception {
-        List<Integer> ports = FreePorts.find(2);
+        List<Integer> ports = TestPorts.find(2);
         members.add(new Member(node, local(ports.get(0)), local(ports.get(1))));
         variants.put(node, List.of(variant));
         return joinAgain(node);
@@ -238,7 +300,7 @@ final class TestGroup implements AutoCloseable {
 
     /** A node listens for the others at another port when it is started again. */
     HostPort move(String node) {
-        HostPort address = local(FreePorts.find(1).get(0));
+        HostPort address = local(TestPorts.find(1).get(0));
         members.replaceAll(member -> member.node().equals(node)
                 ? new Member(node, address, member.clientAddress(), member.httpAddress(), member.role())
                 : member);
@@ -257,10 +319,10 @@ final class TestGroup implements AutoCloseable {
     DsfmNode joinAgain(String node) throws Exception {
         NodeConfig config = config(node);
         Surroundings surroundings = Surroundings.ofSockets(config);
-        DsfmNode started =
-                DsfmNode.join(config, catalog, surroundings.with(partition.around(node, surroundings.network())));
-        nodes.put(node, started);
-        return started;
+        return add(
+                node,
+                () -> DsfmNode.join(
+                        config, catalog, surroundings.with(partition.around(node, surroundings.network()))));
     }
 
     /** Has whoever leads change the members; fails as a client's request does. */
@@ -277,11 +339,29 @@ final class TestGroup implements AutoCloseable {
                 .build());
     }
 
+    /** Follows the leader, as the command line does, if a node refuses because it no longer leads. */
     void change(MemberRequest request) throws Exception {
-        HostPort leader = config(awaitLeader()).self().clientAddress();
-        try (NodeClient client = NodeClient.connect(leader, "test", PATIENCE)) {
-            client.changeMember(request).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            HostPort leader = config(awaitLeader()).self().clientAddress();
+            try (NodeClient client = NodeClient.connect(leader, "test", PATIENCE)) {
+                client.changeMember(request).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                return;
+            } catch (ExecutionException e) {
+                if (!String.valueOf(e.getMessage()).contains("reason=NOT_LEADER")
+                        || System.nanoTime() - deadlineNanos > 0) {
+                    throw e;
+                }
+            }
         }
+    }
+
+    /** Makes this node the leader. A transfer is refused or fails while the node is behind. */
+    void lead(String node) {
+        eventually(node + " leads", () -> {
+            String leader = awaitLeader();
+            return leader.equals(node) || transfers(leader, node) && node(node).isLeaderReady();
+        });
     }
 
     /** Has a node that leads hand over to another; gives whether it has. */
@@ -301,17 +381,23 @@ final class TestGroup implements AutoCloseable {
                 change(MemberAction.PROMOTE_MEMBER, node);
                 return true;
             } catch (Exception e) {
-                return false;
+                // The next leader may have completed an earlier attempt.
+                return String.valueOf(e.getMessage()).contains(node + " is already a voter");
             }
         });
     }
 
     /** Starts those of these that do not run. */
     void startAllOf(String... ids) throws Exception {
-        for (String node : ids) {
-            if (!nodes.containsKey(node)) {
-                start(node);
+        elections.lock.lock();
+        try {
+            for (String node : ids) {
+                if (!nodes.containsKey(node)) {
+                    start(node);
+                }
             }
+        } finally {
+            elections.lock.unlock();
         }
     }
 
@@ -320,7 +406,12 @@ final class TestGroup implements AutoCloseable {
     }
 
     void stop(String node) {
-        nodes.remove(node).close();
+        elections.lock.lock();
+        try {
+            nodes.remove(node).close();
+        } finally {
+            elections.lock.unlock();
+        }
     }
 
     /** No entries of this leader reach the node from now on, though all else does. */
@@ -400,16 +491,51 @@ final class TestGroup implements AutoCloseable {
 
     /** The id of a node other than {@code old} that leads, once one does. */
     String awaitLeaderOtherThan(String old) {
-        eventually(
-                "a leader other than " + old,
-                () -> nodes.entrySet().stream()
-                        .anyMatch(entry ->
-                                !entry.getKey().equals(old) && entry.getValue().isLeaderReady()));
-        return nodes.entrySet().stream()
-                .filter(entry -> !entry.getKey().equals(old) && entry.getValue().isLeaderReady())
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElseGet(() -> awaitLeaderOtherThan(old));
+        return awaitLeader("a leader other than " + old, node -> !node.equals(old));
+    }
+
+    /** A deposed leader may not know it yet, so the latest term counts. */
+    private String awaitLeader(String what, Predicate<String> isWanted) {
+        AtomicReference<String> leader = new AtomicReference<>();
+        eventually(what, () -> {
+            nodes.entrySet().stream()
+                    .filter(entry ->
+                            isWanted.test(entry.getKey()) && entry.getValue().isLeaderReady())
+                    .max(Comparator.comparingLong(
+                            entry -> entry.getValue().parts().log.term()))
+                    .ifPresent(entry -> leader.set(entry.getKey()));
+            return leader.get() != null;
+        });
+        return leader.get();
+    }
+
+    /**
+     * Waits until every reachable node knows its group, has the leader's current log on disk, and has released its results.
+     * A result needs only a quorum, so any one node may be behind.
+     */
+    void awaitCaughtUp() {
+        NodeParts leader = node(awaitLeader()).parts();
+        long index = leader.log.lastEntry().index();
+        long sequence = leader.execution.mostAdvanced().progress().sequence();
+        for (NodeParts node : reachable()) {
+            eventually(
+                    node.config.node() + " has caught up with entry " + index,
+                    () -> !node.join.groupIdText().isEmpty()
+                            && node.log.lastFlushedEntry().index() >= index
+                            && (!node.execution.isFit()
+                                    || node.execution.release().released().sequence() >= sequence));
+        }
+    }
+
+    /** Lists a directory in a node's Raft storage, which unlike a walk is safe while the node deletes files. */
+    List<Path> raftFiles(String node, String folder, String pattern) {
+        Path storage = RatisSettings.directory(directory.resolve(node).resolve("raft"), name);
+        try (Stream<Path> files = Files.list(storage.resolve(folder))) {
+            return files.filter(file -> file.getFileName().toString().matches(pattern))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** A client that knows of this node only. */
@@ -427,12 +553,7 @@ final class TestGroup implements AutoCloseable {
 
     /** The id of the node that leads, once one does. */
     String awaitLeader() {
-        eventually("a leader", () -> nodes.values().stream().anyMatch(DsfmNode::isLeaderReady));
-        return nodes.entrySet().stream()
-                .filter(entry -> entry.getValue().isLeaderReady())
-                .map(Map.Entry::getKey)
-                .findFirst()
-                .orElseGet(this::awaitLeader);
+        return awaitLeader("a leader", node -> true);
     }
 
     GroupClient client() {
@@ -457,9 +578,15 @@ final class TestGroup implements AutoCloseable {
                 .clientAddress();
         try (NodeClient client = NodeClient.connect(address, name, clientTls(node), PATIENCE)) {
             return client.status().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException | java.util.concurrent.ExecutionException | TimeoutException e) {
+        } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new AssertionError("no status of " + node, e);
         }
+    }
+
+    /** An index that includes every result so far. A result may leave before Ratis advances its commit index. */
+    long answeredIndex() {
+        Status leader = status(awaitLeader());
+        return Math.max(leader.getCommitIndex(), leader.getReleasedIndex());
     }
 
     /** The nodes that vote, by what this one knows. */
@@ -517,6 +644,7 @@ final class TestGroup implements AutoCloseable {
 
     @Override
     public void close() {
+        elections.close();
         // Whoever leads last, so that it hands over to nobody who is about to go, and the others at once: each waits
         // for its log.
         Map<Boolean, List<DsfmNode>> byRole =

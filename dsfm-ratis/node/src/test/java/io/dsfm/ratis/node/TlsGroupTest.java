@@ -56,7 +56,7 @@ final class TlsGroupTest {
     @Test
     void aNodeWithoutTlsBesideTwoThatHaveItTakesNoPart() throws Exception {
         Map<String, NodeConfig.Tls> files = files();
-        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
+        try (TestGroup group = TestGroup.withTimers(directory, "plain", "other", "plain")
                 .withTls(node -> node.equals("n3") ? null : files.get(node))
                 .start()) {
             submit(group);

@@ -109,7 +109,7 @@ final class VersionedDataTest extends VersionedGroup {
             digest = group.digestsAt(100).get(0);
             try (NodeClient node =
                     NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
-                long index = group.status("n1").getCommitIndex();
+                long index = group.answeredIndex();
                 backup = BackedUpGroup.receive(node, node.backup(index, true).get(30, TimeUnit.SECONDS));
             }
         }

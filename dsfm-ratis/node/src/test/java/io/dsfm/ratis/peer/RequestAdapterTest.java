@@ -212,7 +212,7 @@ final class RequestAdapterTest {
         assertThat(appending).containsOnly(Thread.currentThread()).hasSize(2);
 
         append(2, 6_000);
-        while (appended.size() < 3) {
+        while (appending.size() < 3) {
             Thread.onSpinWait();
         }
         assertThat(appending.get(2)).isNotSameAs(Thread.currentThread());

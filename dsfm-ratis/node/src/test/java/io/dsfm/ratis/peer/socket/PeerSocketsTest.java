@@ -3,7 +3,7 @@ package io.dsfm.ratis.peer.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerReceiver;
@@ -41,7 +41,7 @@ final class PeerSocketsTest {
 
     private static final PeerMessage MESSAGE = PeerMessage.APPEND_ENTRIES;
 
-    private final List<Integer> ports = FreePorts.find(3);
+    private final List<Integer> ports = TestPorts.find(3);
 
     @Test
     void linksThatAreGivenUpAreMadeAgainAndNobodyIsTakenForGone() throws Exception {
