@@ -291,7 +291,7 @@ final class NodeParts {
         // Ratis initializes the state machine, which starts execution and selects the newest snapshot.
         GroupStateMachine machine = new GroupStateMachine(
                 execution, store, snapshots, restore, members, new NodeEvents(this), logWorker, fatal);
-        RatisStarter.start(stored, log, machine, peers.wiring(transfers, clock));
+        RatisStarter.start(stored, log, machine, peers.wiring(transfers, clock), surroundings.entryBytesMax());
         shouldFlush = true;
         peers.onLogOpen();
         replayLog();

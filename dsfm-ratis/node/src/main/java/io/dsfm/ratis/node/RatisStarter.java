@@ -41,7 +41,7 @@ final class RatisStarter {
     private RatisStarter() {}
 
     /** Builds the Ratis server from the stored state, and starts {@code log} on it. */
-    static void start(StoredState stored, RatisLog log, StateMachine machine, PeerWiring wiring)
+    static void start(StoredState stored, RatisLog log, StateMachine machine, PeerWiring wiring, int entryBytesMax)
             throws ConfigException, NodeStartException {
         NodeConfig config = stored.config();
         Path storage = StoredState.raftDirectory(stored.directory());
@@ -55,6 +55,7 @@ final class RatisStarter {
         }
         try {
             RaftProperties properties = RatisSettings.properties(config, storage, durability);
+            RatisSettings.setEntryBytesMax(properties, entryBytesMax);
             if (stored.join().isAlone() && !stored.join().isParticipating()) {
                 RatisSettings.deferFirstElection(properties);
             }

@@ -24,12 +24,19 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS settings for client connections; null for plaintext
  * @param epochNanos the wall clock, in nanoseconds since 1970-01-01T00:00:00Z; may go backwards, and is read by any
  *     thread
+ * @param entryBytesMax the largest {@code limits.entry-bytes} that any node of the group has, or ever had. The log's
+ *     write buffer has this size, and a larger entry stops the node.
  */
 public record Surroundings(
-        PeerNetwork network, Transport clients, @Nullable NodeTls tls, LongSupplier epochNanos) {
+        PeerNetwork network, Transport clients, @Nullable NodeTls tls, LongSupplier epochNanos, int entryBytesMax) {
 
     private static final String LOOPS_NAME = "dsfm-io";
     private static final int EVENT_LOOPS = 2;
+
+    /** Creates surroundings in which other nodes may have any configuration. */
+    public Surroundings(PeerNetwork network, Transport clients, @Nullable NodeTls tls, LongSupplier epochNanos) {
+        this(network, clients, tls, epochNanos, NodeConfig.Limits.ENTRY_BYTES_MAX);
+    }
 
     /** Creates surroundings without TLS. */
     public Surroundings(PeerNetwork network, Transport clients, LongSupplier epochNanos) {
@@ -96,7 +103,12 @@ public record Surroundings(
 
     /** Returns a copy with a different network. */
     public Surroundings with(PeerNetwork other) {
-        return new Surroundings(other, clients, tls, epochNanos);
+        return new Surroundings(other, clients, tls, epochNanos, entryBytesMax);
+    }
+
+    /** Returns a copy for a throwaway group whose nodes all have these limits, which saves memory. */
+    public Surroundings withOnly(NodeConfig.Limits limits) {
+        return new Surroundings(network, clients, tls, epochNanos, limits.entryBytes());
     }
 
     /** The system clock, in nanoseconds since the epoch. */

@@ -18,7 +18,7 @@ public record Headroom(long limitBytes, long heapMaxBytes, long heapUsedBytes, l
 
     /** A node's memory outside its heap: code, classes, stacks and direct buffers. */
     private static final long OFF_HEAP_BYTES = 256L << 20;
-    /** The warm-up's three logs have a direct write buffer of 32 MiB each. */
+    /** The direct buffers of the node and of the warm-up's three nodes, with a wide margin. */
     private static final long WARM_UP_DIRECT_BYTES = 128L << 20;
 
     private static final long WARM_UP_HEAP_BYTES = 64L << 20;

@@ -241,7 +241,7 @@ public final class WarmUp {
         Files.createDirectories(directory);
         for (NodeConfig.Member member : members) {
             NodeConfig config = config(members, member.node());
-            Surroundings surroundings = Surroundings.ofSockets(config, tls);
+            Surroundings surroundings = Surroundings.ofSockets(config, tls).withOnly(config.limits());
             nodes.add(new Member(surroundings, DsfmNode.start(config, CATALOG, surroundings)));
         }
     }

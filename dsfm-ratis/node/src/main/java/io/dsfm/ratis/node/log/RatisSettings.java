@@ -37,7 +37,7 @@ public final class RatisSettings {
     public static final int ENTRY_BYTES_MAX = NodeConfig.Limits.ENTRY_BYTES_MAX + ENTRY_OVERHEAD_BYTES;
 
     /** Ratis needs room for a whole entry plus some slack. */
-    private static final int WRITE_BUFFER_BYTES = ENTRY_BYTES_MAX + 1_024;
+    private static final int WRITE_BUFFER_SLACK_BYTES = 1_024;
 
     /** Small, because a new leader starts a new segment and clients wait for its preallocation. */
     private static final int PREALLOCATED_BYTES = 256 << 10;
@@ -168,9 +168,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segmentBytes));
         RaftServerConfigKeys.Log.setPreallocatedSize(
                 properties, SizeInBytes.valueOf(Math.min(segmentBytes, PREALLOCATED_BYTES)));
-        // Ratis also enforces this limit when it reads its log.
-        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
-        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(WRITE_BUFFER_BYTES));
+        setEntryBytesMax(properties, NodeConfig.Limits.ENTRY_BYTES_MAX);
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.valueOf(0, TimeUnit.MILLISECONDS));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK);
         RaftServerConfigKeys.Log.setQueueElementLimit(properties, PeerRpcType.UNFLUSHED_ENTRIES_MAX);
@@ -182,6 +180,17 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         // The node decides when to purge, and Ratis must then do so immediately.
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
+    }
+
+    /**
+     * Sets the size of the largest entry that the log can write and read, not counting Ratis's own fields. Ratis
+     * allocates a direct buffer of this size.
+     */
+    public static void setEntryBytesMax(RaftProperties properties, int entryBytes) {
+        int storedBytes = entryBytes + ENTRY_OVERHEAD_BYTES;
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(storedBytes));
+        RaftServerConfigKeys.Log.setWriteBufferSize(
+                properties, SizeInBytes.valueOf(storedBytes + WRITE_BUFFER_SLACK_BYTES));
     }
 
     /** Whether a server with these properties fsyncs an entry before it counts. */

@@ -58,6 +58,20 @@ final class RatisSettingsTest {
         }
     }
 
+    @Test
+    void theWriteBufferFitsAnEntryOfAnyNodeUnlessAllLimitsAreKnown() {
+        RaftProperties properties = properties(Durability.SYNCED);
+        assertThat(RaftServerConfigKeys.Log.writeBufferSize(properties).getSizeInt())
+                .isGreaterThan(RatisSettings.ENTRY_BYTES_MAX);
+        assertThat(RaftServerConfigKeys.Log.Appender.bufferByteLimit(properties).getSizeInt())
+                .isEqualTo(RatisSettings.ENTRY_BYTES_MAX);
+
+        RatisSettings.setEntryBytesMax(properties, 1 << 20);
+
+        assertThat(RaftServerConfigKeys.Log.writeBufferSize(properties).getSizeInt())
+                .isBetween(1 << 20, 2 << 20);
+    }
+
     private static boolean isUnsafe(Durability durability) {
         return RaftServerConfigKeys.Log.unsafeFlushEnabled(properties(durability));
     }
