@@ -107,6 +107,7 @@ final class NodeCommand extends DsfmCommand {
             shutdown.exitOnUncaught();
             if (node.awaitRestored()) {
                 announce(config);
+                HeapPacer.start(); // only now, because a state that is being restored is not garbage
                 if (!startsCold) {
                     NodePreparation.start(background, node, overrides.arguments(configFile));
                 }

@@ -238,7 +238,7 @@ final class LauncherTest {
     void leavesTheChoiceOfACollectorToTheUser() throws Exception {
         assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Xmx2g -XX:+UseSerialGC"), "node").out)
                 .contains("<-XX:+UseSerialGC>")
-                .doesNotContain("G1GC", "MaxNewSize");
+                .doesNotContain("G1GC", "MaxNewSize", "GCTimeRatio", "ExplicitGC");
         assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-XX:MaxGCPauseMillis=50"), "node").out)
                 .contains("<-XX:+UseG1GC>")
                 .doesNotContain("MaxNewSize");
@@ -270,7 +270,7 @@ final class LauncherTest {
     void choosesOptionsByCommandAndVersion() throws Exception {
         String node = dsfm(Map.of("DSFM_JAVA_OPTS", "-Xmx2g  -Dx=y"), "node").out;
         assertThat(node)
-                .contains("<-XX:+UseG1GC>", "<-XX:MaxNewSize=32m>")
+                .contains("<-XX:+UseG1GC>", "<-XX:MaxNewSize=32m>", "<-XX:+ExplicitGCInvokesConcurrent>")
                 .contains("<-Xmx2g><-Dx=y><-cp>")
                 .contains("<-Ddsfm.home=" + home + ">")
                 .contains("<--add-opens><java.base/sun.nio.ch=ALL-UNNAMED>")
@@ -299,7 +299,7 @@ final class LauncherTest {
             assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Dx=y"), "demo").out)
                     .contains("<-XX:+UseG1GC>" + (isFew ? "<-XX:TieredStopAtLevel=1>" : "") + "<-Dx=y><-cp>");
             assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-Dx=y"), "node").out)
-                    .contains((isFew ? "<-XX:InlineSmallCode=500><-XX:FreqInlineSize=100>" : "TenuringThreshold=1>")
+                    .contains((isFew ? "<-XX:InlineSmallCode=500><-XX:FreqInlineSize=100>" : "<-XX:GCTimeRatio=1>")
                             + "<-Dx=y><-cp>");
             assertThat(dsfm(Map.of(), "prepare").out.contains("<-XX:InlineSmallCode=500>"))
                     .as("the training compiles as nodes do")
