@@ -15,6 +15,7 @@ import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
+import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.harness.load.LatencyRecorder;
 import io.dsfm.ratis.harness.report.Numbers;
@@ -85,13 +86,14 @@ final class Demo {
     }
 
     DemoReport run(ReportListener listener) throws IOException, InterruptedException, CommandException {
-        progress.update("starting " + Numbers.count(options.variants().size(), "node"));
+        progress.update(
+                "starting and warming up " + Numbers.count(options.variants().size(), "node"));
         ClusterOptions clusterOptions = ClusterOptions.of(
                         scenario.application(), context.directory(), options.variants())
                 .withHeapMegabytes(options.heapMegabytes())
                 .withConfiguration(config -> scenario.configure(config.with(options.release())))
                 .withLivePage();
-        try (LocalCluster cluster = LocalCluster.start(clusterOptions);
+        try (LocalCluster cluster = LocalCluster.start(clusterOptions, WarmUpMode.FIRST);
                 Clients clients = new Clients(context.directory());
                 Monitor monitor = new Monitor(cluster)) {
             progress.event("started " + Numbers.count(cluster.nodes().size(), "node") + ", one process each: "
@@ -116,8 +118,8 @@ final class Demo {
 
     private DemoReport run(LocalCluster cluster, Clients clients, Monitor monitor)
             throws IOException, InterruptedException {
-        try (FaultInjector faults =
-                        new FaultInjector(cluster, flow.schedule(options.kills()), options.fault(), progress::event);
+        try (FaultInjector faults = new FaultInjector(
+                        cluster, flow.schedule(options.kills()), options.fault(), scenario.staysUp(), progress::event);
                 scenario) {
             scenario.start(cluster, progress::event);
             OrderLoad load = submit(cluster, clients, monitor, faults);

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Customizes a demo run: how the nodes are configured, what is done to them under load, and what must be true afterwards.
- * This base class is the default run, which leaves the nodes alone. Each drill is a subclass.
+ * This base class leaves the nodes alone. The {@link DefaultRun} and each drill are subclasses.
  *
  * <p>Threading: {@link #script} runs on a background thread; the submitting thread calls all other hooks.
  */
@@ -68,6 +68,11 @@ class Scenario implements Gate, AutoCloseable {
     /** Whether the report shows which variant's outputs came first. */
     boolean reportsWins() {
         return true;
+    }
+
+    /** Whether the group keeps running after the report. */
+    boolean staysUp() {
+        return false;
     }
 
     /** Acts on the nodes while the load runs. An exception from the cluster or a client fails the run. */

@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.thread.Daemons;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,15 +53,19 @@ final class BackgroundPreparation implements AutoCloseable {
         this.leaderWait = leaderWait;
     }
 
-    /** Starts the steps, unless {@link #cancel} was called. The warm-up gets a thread group of its own. */
-    synchronized void start(Node node, Step warmUp, Step archive) {
+    /**
+     * Starts the steps, unless {@link #cancel} was called.
+     *
+     * @param warmUp gets a thread group of its own; null if the JVM is already warm
+     */
+    synchronized void start(Node node, @Nullable Step warmUp, Step archive) {
         if (isCancelled) {
             return;
         }
         thread = Daemons.named("prepare")
                 .newThread(() -> attempt(() -> {
-                    if (awaitQuietMoment(node)) {
-                        warmUpUnlessLeading(node, warmUp);
+                    if (warmUp != null && awaitQuietMoment(node)) {
+                        warmUp(warmUp, node::leads);
                     }
                     archive.run();
                 }));
@@ -83,12 +88,13 @@ final class BackgroundPreparation implements AutoCloseable {
         }
     }
 
-    private static void warmUpUnlessLeading(Node node, Step warmUp) throws InterruptedException {
+    /** Runs the warm-up to completion, or until the node leads. A failure is only logged. */
+    static void warmUp(Step warmUp, BooleanSupplier leads) throws InterruptedException {
         WarmUpThreads threads = new WarmUpThreads();
         Thread warming = new Thread(threads, () -> attempt(warmUp), "warm-up");
         warming.start();
         try {
-            while (warming.isAlive() && !node.leads()) {
+            while (warming.isAlive() && !leads.getAsBoolean()) {
                 warming.join(POLL_MILLIS);
             }
             if (warming.isAlive()) {

@@ -68,6 +68,12 @@ final class NodeCommand extends DsfmCommand {
     private boolean startsCold;
 
     @Option(
+            names = "--warm-up-first",
+            description =
+                    "Warm up before starting the node, not in the background. The start takes a few seconds longer, but the first requests are fast even if this node leads. Ignored with --no-warm-up.")
+    private boolean warmsUpFirst;
+
+    @Option(
             names = "--join",
             description =
                     "Start as a new node of a running group, and wait for 'dsfm member add'. Ignored once the node has data.")
@@ -109,7 +115,7 @@ final class NodeCommand extends DsfmCommand {
                 announce(config);
                 HeapPacer.start(); // only now, because a state that is being restored is not garbage
                 if (!startsCold) {
-                    NodePreparation.start(background, node, overrides.arguments(configFile));
+                    NodePreparation.start(background, node, overrides.arguments(configFile), warmsUpFirst);
                 }
             }
             node.awaitTermination();
@@ -126,9 +132,9 @@ final class NodeCommand extends DsfmCommand {
         return ExitCode.OK.code();
     }
 
-    /** Runs the startup checks, and returns the action that starts the node. */
+    /** Runs the startup checks and an early warm-up, and returns the action that starts the node. */
     private Callable<DsfmNode> prepare(NodeConfig config)
-            throws ConfigException, DamagedDataException, NodeStartException {
+            throws ConfigException, DamagedDataException, NodeStartException, InterruptedException {
         StateMachineCatalog catalog = StateMachineCatalog.load();
         VariantCheck.Chosen chosen = VariantCheck.choose(config, configFile.toString(), catalog.providers());
         NodeTls.load(config, configFile.toString());
@@ -137,6 +143,9 @@ final class NodeCommand extends DsfmCommand {
         ApiPorts.check(config);
         ListenCheck.check(config);
         DataDirectory.check(config, chosen.version(config));
+        if (warmsUpFirst && !startsCold) {
+            NodePreparation.warmUpFirst(config);
+        }
         return () -> DsfmNode.launch(config, joins, catalog, Surroundings.ofSockets(config));
     }
 

@@ -36,14 +36,23 @@ final class NodePreparation {
      */
     private static final Duration TRAINING_LOAD = Duration.ofSeconds(10);
 
+    /** How long a warm-up sends requests if it runs before the node starts, when it competes with nothing. */
+    private static final Duration FIRST_LOAD = Duration.ofSeconds(1);
+
     private NodePreparation() {}
+
+    /** Warms up this process before its node starts. */
+    static void warmUpFirst(NodeConfig config) throws InterruptedException {
+        BackgroundPreparation.warmUp(() -> warmUp(config, FIRST_LOAD), () -> false);
+    }
 
     /**
      * Runs both steps beside a node that has started.
      *
      * @param arguments the options with which a training run finds the node's configuration
+     * @param isWarm whether {@link #warmUpFirst} has run
      */
-    static void start(BackgroundPreparation background, DsfmNode node, List<String> arguments) {
+    static void start(BackgroundPreparation background, DsfmNode node, List<String> arguments, boolean isWarm) {
         NodeConfig config = node.config();
         BackgroundPreparation.Node view = new BackgroundPreparation.Node() {
             @Override
@@ -61,7 +70,10 @@ final class NodePreparation {
                 return node.isWaitingForLeader();
             }
         };
-        background.start(view, () -> warmUp(config), () -> createArchive(arguments, config.tls() != null));
+        background.start(
+                view,
+                isWarm ? null : () -> warmUp(config, Duration.ZERO),
+                () -> createArchive(arguments, config.tls() != null));
     }
 
     /** Creates the CDS archive if one is enabled and is missing or outdated. */
@@ -99,14 +111,14 @@ final class NodePreparation {
     }
 
     /** Warms up this process, including TLS if it is configured. */
-    private static void warmUp(NodeConfig config) throws ConfigException, InterruptedException {
+    private static void warmUp(NodeConfig config, Duration load) throws ConfigException, InterruptedException {
         if (!Headroom.ofThisProcess().fitsWarmUp()) {
             LOG.info("skipping the warm-up because memory is short, so this node's first failover will be slower");
             return;
         }
         NodeTls tls = NodeTls.load(config, "configuration");
         try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
-            WarmUp.run(scratch(), WARM_UP, tls == null ? null : tls.amongItself(config));
+            WarmUp.run(scratch(), WARM_UP, load, tls == null ? null : tls.amongItself(config));
         }
     }
 

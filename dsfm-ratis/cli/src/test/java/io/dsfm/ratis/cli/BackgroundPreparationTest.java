@@ -59,6 +59,16 @@ final class BackgroundPreparationTest {
     }
 
     @Test
+    void aWarmUpBeforeTheStartIsAwaitedAndNotRepeated() throws Exception {
+        BackgroundPreparation.warmUp(() -> steps.add("warm-up"), () -> false);
+        assertThat(steps.poll()).isEqualTo("warm-up");
+
+        preparation.start(node, null, () -> steps.add("archive"));
+
+        assertThat(steps.take()).isEqualTo("archive");
+    }
+
+    @Test
     void aLeaderSkipsTheWarmUp() throws Exception {
         node.leads = true;
         node.isCaughtUp = true;

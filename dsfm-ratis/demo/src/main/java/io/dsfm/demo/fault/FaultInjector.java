@@ -6,6 +6,7 @@ import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeDeath;
 import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import java.time.Duration;
@@ -49,6 +50,7 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
     private final LocalCluster cluster;
     private final FaultSchedule schedule;
     private final FaultKind kind;
+    private final boolean staysUp;
     private final Consumer<String> events;
 
     private final FailoverTimer failoverTimer = new FailoverTimer();
@@ -69,11 +71,18 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
     /** The number of results received. */
     private final AtomicLong answered = new AtomicLong();
 
-    /** Creates the injector. {@code events} receives progress messages. */
-    public FaultInjector(LocalCluster cluster, FaultSchedule schedule, FaultKind kind, Consumer<String> events) {
+    /**
+     * Creates the injector.
+     *
+     * @param staysUp whether the group keeps running afterwards, so that the user can cause more failovers
+     * @param events receives progress messages
+     */
+    public FaultInjector(
+            LocalCluster cluster, FaultSchedule schedule, FaultKind kind, boolean staysUp, Consumer<String> events) {
         this.cluster = cluster;
         this.schedule = schedule;
         this.kind = kind;
+        this.staysUp = staysUp;
         this.events = events;
     }
 
@@ -124,7 +133,9 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
         CompletableFuture<Long> failover = failoverTimer.begin(submitted, injectedNanos);
         events.accept(kind.signal() + " to " + leader.id() + " (leader) after " + submitted + " orders, " + inFlight
                 + " of them in flight");
-        recover(() -> recoverTarget(leader, inFlight, injectedNanos, failover));
+        // A warm-up takes CPU from the other nodes, and pays off only in a later failover.
+        WarmUpMode warmUp = staysUp || injected < schedule.faults() ? WarmUpMode.BACKGROUND : WarmUpMode.NEVER;
+        recover(() -> recoverTarget(leader, warmUp, inFlight, injectedNanos, failover));
     }
 
     /** The number of orders submitted before the last fault, or 0. For the submitting thread. */
@@ -188,7 +199,8 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
         faults.add(fault);
     }
 
-    private Fault recoverTarget(NodeProcess node, long inFlight, long injectedNanos, Future<Long> failover)
+    private Fault recoverTarget(
+            NodeProcess node, WarmUpMode warmUp, long inFlight, long injectedNanos, Future<Long> failover)
             throws InterruptedException, ExecutionException {
         long failoverNanos = awaitFailover(failover, node);
         events.accept(String.format(
@@ -198,7 +210,7 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
                 failoverNanos / 1e6));
         if (kind == FaultKind.KILL) {
             TimeUnit.NANOSECONDS.sleep(DOWN.toNanos());
-            node.restart();
+            node.restart(warmUp);
         } else {
             TimeUnit.NANOSECONDS.sleep(injectedNanos + STOPPED.toNanos() - System.nanoTime());
             node.resume();

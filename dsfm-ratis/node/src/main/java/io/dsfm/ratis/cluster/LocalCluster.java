@@ -79,10 +79,15 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts all nodes and waits until each one serves clients. */
     public static LocalCluster start(ClusterOptions options) {
+        return start(options, WarmUpMode.BACKGROUND);
+    }
+
+    /** Like {@link #start(ClusterOptions)}, with a choice of when the nodes warm up. */
+    public static LocalCluster start(ClusterOptions options, WarmUpMode warmUp) {
         for (int attempt = 1; ; attempt++) {
             LocalCluster cluster = new LocalCluster(options);
             try {
-                cluster.startAll();
+                cluster.startAll(warmUp);
                 return cluster;
             } catch (ClusterException e) {
                 cluster.close();
@@ -128,7 +133,7 @@ public final class LocalCluster implements AutoCloseable {
         members.add(new Member(id, fresh.raftAddress(), fresh.clientAddress(), fresh.httpAddress(), role));
         NodeProcess node = prepare(members, members.size() - 1, variants, true);
         nodes.add(node);
-        node.start();
+        node.start(WarmUpMode.BACKGROUND);
         node.awaitServing(System.nanoTime() + options.startTimeout().toNanos());
         changes.add(node);
         return node;
@@ -367,8 +372,8 @@ public final class LocalCluster implements AutoCloseable {
         return node;
     }
 
-    private void startAll() {
-        nodes.forEach(NodeProcess::start);
+    private void startAll(WarmUpMode warmUp) {
+        nodes.forEach(node -> node.start(warmUp));
         long deadline = System.nanoTime() + options.startTimeout().toNanos();
         nodes.forEach(node -> node.awaitServing(deadline));
     }

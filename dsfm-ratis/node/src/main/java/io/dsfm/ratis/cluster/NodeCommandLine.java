@@ -74,18 +74,17 @@ public final class NodeCommandLine {
     private NodeCommandLine() {}
 
     static List<String> of(Path config, int heapMegabytes, List<String> flags) {
-        return of(config, false, heapMegabytes, flags);
+        return of(config, false, WarmUpMode.BACKGROUND, heapMegabytes, flags);
     }
 
     /** Returns the command that runs a node, with {@code --join} if it is joining a running group. */
-    static List<String> of(Path config, boolean isJoining, int heapMegabytes, List<String> flags) {
+    static List<String> of(Path config, boolean isJoining, WarmUpMode warmUp, int heapMegabytes, List<String> flags) {
         List<String> arguments = new ArrayList<>(List.of("node", "--config", config.toString()));
         if (isJoining) {
             arguments.add("--join");
         }
-        if (Boolean.getBoolean(NO_WARM_UP) || Boolean.getBoolean(NO_REHEARSAL)) {
-            arguments.add("--no-warm-up");
-        }
+        boolean isCold = Boolean.getBoolean(NO_WARM_UP) || Boolean.getBoolean(NO_REHEARSAL);
+        arguments.addAll((isCold ? WarmUpMode.NEVER : warmUp).arguments());
         return of(TetheredNode.class, heapMegabytes, flags, arguments);
     }
 

@@ -145,13 +145,14 @@ public final class NodeProcess {
     }
 
     /** Starts a process without waiting for it to serve clients. */
-    synchronized void start() {
+    synchronized void start(WarmUpMode warmUp) {
         if (isAlive()) {
             throw new IllegalStateException("node is already running: node=" + id() + ", pid=" + pid());
         }
         try {
             SupervisedProcess fresh = SupervisedProcess.start(
-                    NodeCommandLine.of(configFile, isJoining, options.heapMegabytes(), options.flags()), logFile);
+                    NodeCommandLine.of(configFile, isJoining, warmUp, options.heapMegabytes(), options.flags()),
+                    logFile);
             process = fresh;
             fresh.onExit()
                     .thenAcceptAsync(
@@ -170,8 +171,13 @@ public final class NodeProcess {
 
     /** Waits for the process to exit, restarts the node on its data, and returns once it serves clients. */
     public void restart() {
+        restart(WarmUpMode.BACKGROUND);
+    }
+
+    /** Like {@link #restart()}, with a choice of when the node warms up. */
+    public void restart(WarmUpMode warmUp) {
         awaitExit();
-        start();
+        start(warmUp);
         awaitServing(System.nanoTime() + options.startTimeout().toNanos());
     }
 

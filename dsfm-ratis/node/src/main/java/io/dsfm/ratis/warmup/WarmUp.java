@@ -61,7 +61,7 @@ public final class WarmUp {
     /** The number of requests in flight, which are resent after the leader crash. */
     private static final int INPUTS_PER_ROUND = 400;
 
-    /** The number of unpipelined requests after each full window during {@linkplain #train training}. */
+    /** The number of unpipelined requests after each full window during a period of load. */
     private static final int SINGLE_INPUTS = 20;
 
     private static final int INPUT_BYTES = 32;
@@ -114,8 +114,17 @@ public final class WarmUp {
      * @return the number of leader changes; 0 if the warm-up failed
      */
     public static int run(Path directory, Duration limit, @Nullable NodeTls tls) throws InterruptedException {
+        return run(directory, limit, Duration.ZERO, tls);
+    }
+
+    /**
+     * Like {@link #run(Path, Duration, NodeTls)}, with a period of load, so that the code that runs once per log entry
+     * gets compiled too.
+     */
+    public static int run(Path directory, Duration limit, Duration load, @Nullable NodeTls tls)
+            throws InterruptedException {
         LOG.info("warming up the leader's code paths for a few seconds; use --no-warm-up to skip this");
-        return new WarmUp(directory, limit, Duration.ZERO, NodeConfig.Release.COVERED, tls, WarmUp::members).run();
+        return new WarmUp(directory, limit, load, NodeConfig.Release.COVERED, tls, WarmUp::members).run();
     }
 
     /**
