@@ -65,7 +65,7 @@ final class BackgroundPreparation implements AutoCloseable {
         thread = Daemons.named("prepare")
                 .newThread(() -> attempt(() -> {
                     if (warmUp != null && awaitQuietMoment(node)) {
-                        warmUp(warmUp, node::leads);
+                        warmUp(warmUp, node::leads, "this node has become the leader");
                     }
                     archive.run();
                 }));
@@ -88,17 +88,17 @@ final class BackgroundPreparation implements AutoCloseable {
         }
     }
 
-    /** Runs the warm-up to completion, or until the node leads. A failure is only logged. */
-    static void warmUp(Step warmUp, BooleanSupplier leads) throws InterruptedException {
+    /** Runs the warm-up to completion, or until it should stop for the given reason. A failure is only logged. */
+    static void warmUp(Step warmUp, BooleanSupplier shouldStop, String reason) throws InterruptedException {
         WarmUpThreads threads = new WarmUpThreads();
         Thread warming = new Thread(threads, () -> attempt(warmUp), "warm-up");
         warming.start();
         try {
-            while (warming.isAlive() && !leads.getAsBoolean()) {
+            while (warming.isAlive() && !shouldStop.getAsBoolean()) {
                 warming.join(POLL_MILLIS);
             }
             if (warming.isAlive()) {
-                LOG.info("ending the warm-up early, because this node has become the leader");
+                LOG.info("ending the warm-up early, because {}", reason);
             }
         } finally {
             warming.interrupt();

@@ -39,11 +39,18 @@ final class NodePreparation {
     /** How long a warm-up sends requests if it runs before the node starts, when it competes with nothing. */
     private static final Duration FIRST_LOAD = Duration.ofSeconds(1);
 
+    /** Bounds the delay of a node's start on an overloaded machine. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(15);
+
     private NodePreparation() {}
 
     /** Warms up this process before its node starts. */
     static void warmUpFirst(NodeConfig config) throws InterruptedException {
-        BackgroundPreparation.warmUp(() -> warmUp(config, FIRST_LOAD), () -> false);
+        long startNanos = System.nanoTime();
+        BackgroundPreparation.warmUp(
+                () -> warmUp(config, FIRST_LOAD),
+                () -> System.nanoTime() - startNanos > FIRST_TIMEOUT.toNanos(),
+                "it is delaying the node's start");
     }
 
     /**

@@ -60,7 +60,7 @@ final class BackgroundPreparationTest {
 
     @Test
     void aWarmUpBeforeTheStartIsAwaitedAndNotRepeated() throws Exception {
-        BackgroundPreparation.warmUp(() -> steps.add("warm-up"), () -> false);
+        BackgroundPreparation.warmUp(() -> steps.add("warm-up"), () -> false, "never");
         assertThat(steps.poll()).isEqualTo("warm-up");
 
         preparation.start(node, null, () -> steps.add("archive"));
