@@ -3,7 +3,9 @@ package io.dsfm.ratis.peer.socket;
 import io.dsfm.ratis.peer.PeerBody;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 
 /**
@@ -38,6 +40,11 @@ final class Frame {
     static final long HANDSHAKE_MILLIS = 3_000;
 
     private static final int HEADER_BYTES = 1 + 1 + 8;
+
+    private static final int READ_BYTES_MIN = 4 << 10;
+    private static final int READ_BYTES_MAX = 64 << 10;
+    /** Consecutive reads from one connection before others get their turn; Netty's default for sockets. */
+    private static final int READS_MAX = 16;
 
     private Frame() {}
 
@@ -74,6 +81,15 @@ final class Frame {
         byte[] body = new byte[frame.readableBytes()];
         frame.readBytes(body);
         return body;
+    }
+
+    /**
+     * Sizes read buffers. Netty's default shrinks them to fit a typical frame, so that two frames that arrive together
+     * take two system calls.
+     */
+    static RecvByteBufAllocator readBuffers() {
+        return new AdaptiveRecvByteBufAllocator(READ_BYTES_MIN, READ_BYTES_MIN, READ_BYTES_MAX)
+                .maxMessagesPerRead(READS_MAX);
     }
 
     static LengthFieldBasedFrameDecoder decoder(int lengthMax) {

@@ -209,6 +209,7 @@ final class PeerLink {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel connected) {
+                        connected.config().setRecvByteBufAllocator(Frame.readBuffers());
                         if (tls != null) {
                             connected.pipeline().addLast(tls.connecting(connected.alloc()));
                         }

@@ -217,6 +217,7 @@ public final class PeerSockets implements PeerNetwork {
                     @Override
                     protected void initChannel(Channel channel) {
                         accepted.add(channel);
+                        channel.config().setRecvByteBufAllocator(Frame.readBuffers());
                         if (tls != null) {
                             tls.accepting(channel, PeerSockets::needsTls);
                         }
