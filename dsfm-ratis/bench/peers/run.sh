@@ -11,6 +11,7 @@ usage() {
 usage: run.sh [SYSTEM...] [OPTION...]
        run.sh --operations [SYSTEM...] [OPTION...]
        run.sh --stalls [OPTION...]
+       run.sh --network [SYSTEM...] [OPTION...]
        run.sh NAME --class-path PATH [OPTION...]
        run.sh --summary [--results FILE] | --probe
 
@@ -19,8 +20,11 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --operations       snapshots, a leader kill and a rolling restart under load, for ${OPERATED_SYSTEMS[*]}
   --stalls           DSFM only: the waits during snapshots, restarts, failovers, upgrades and garbage collections
   --state MIB        with those two: the size of the state (default: 256; --stalls: 1024)
-  --rate N           with those two: requests per second (default: 5000; garbage collection: 20000)
-  --seconds N        with those two: the duration (default: 300; --stalls: 40, plus its events)
+  --network          latency with a delay between the nodes, none to the client, and a service that takes time
+  --delay MICROS     with --network: the one-way delay, 50 to 9999 (default: 250)
+  --work MICROS      with --network: the service's CPU time per request, 0 to 9999 (default: 200)
+  --rate N           in these three scenarios: requests per second (default: 5000; garbage collection: 20000; --network: 500)
+  --seconds N        in these three scenarios: the duration (default: 300; --stalls: 40, plus its events; --network: 5 per load)
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
   --repeat N         run everything N times
   --failover-rate N  requests per second while the leader is killed (default: 500; quick: 100)
@@ -46,20 +50,25 @@ root=${here%/dsfm-ratis/bench/peers}
 java=${BENCH_JAVA:-java}
 results=$here/target/results.jsonl
 action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' scenario_option=''
-systems=() properties=()
+delay=250 work=200 network_option=''
+systems=() properties=() isolate=()
 while (($#)); do
     case $1 in
         --setups | --results | --class-path) (($# > 1)) || fail "$1 needs a value" ;;
         --repeat | --failover-rate | --kills | --rate | --seconds) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
         --state) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999" ;;
+        --delay) [[ ${2:-} =~ ^([5-9][0-9]|[1-9][0-9]{2,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 50 to 9999 (microseconds)" ;;
+        --work) [[ ${2:-} =~ ^(0|[1-9][0-9]{0,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999 (microseconds)" ;;
         --wait-quiet) [[ ${2:-} =~ ^[0-9]{1,7}$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999999" ;;
     esac
     case $1 in
-        --quick | --operations | --stalls)
+        --quick | --operations | --stalls | --network)
             [[ $mode == full || $mode == "${1#--}" ]] || fail "$1 cannot be combined with --$mode"
             mode=${1#--}
             ;;
-        --state) state=$2 scenario_option=$1 && shift ;;
+        --state) state=$2 && shift ;;
+        --delay) delay=$2 network_option=$1 && shift ;;
+        --work) work=$2 network_option=$1 && shift ;;
         --rate | --seconds) properties+=("-Dbench.${1#--}=$2") && scenario_option=$1 && shift ;;
         --kills) properties+=("-Dbench.kills=$2") && shift ;;
         --setups) setups=$2 && shift ;;
@@ -75,11 +84,14 @@ while (($#)); do
     esac
     shift
 done
+[[ -z $state || $mode == operations || $mode == stalls ]] || fail "--state needs --operations or --stalls"
+[[ -z $network_option || $mode == network ]] || fail "$network_option needs --network"
 case $mode in
+    network) accepted=("${ALL_SYSTEMS[@]}") state=0 ;;
     operations) accepted=("${OPERATED_SYSTEMS[@]}") state=${state:-256} ;;
     stalls) accepted=(dsfm) state=${state:-1024} ;;
     *)
-        [[ -z $scenario_option ]] || fail "$scenario_option needs --operations or --stalls"
+        [[ -z $scenario_option ]] || fail "$scenario_option needs --operations, --stalls or --network"
         accepted=("${ALL_SYSTEMS[@]}") state=0
         ;;
 esac
@@ -93,6 +105,23 @@ if [[ $action == measure && -z $external ]]; then
         modules+=("${system%%-*}") # ratis-grpc is in the module ratis
     done
 fi
+
+# Builds the delay line and tries it, so that an unsuitable machine is refused before the long build.
+prepare_network() {
+    local directory=$here/target/network tool problem
+    for tool in cc ip unshare nsenter; do
+        PATH=$PATH:/usr/sbin:/sbin command -v $tool >/dev/null ||
+            fail "--network needs the command '$tool'; use Linux with a C compiler, iproute2 and util-linux"
+    done
+    mkdir -p "$directory"
+    cc -O2 -pthread -o "$directory/delay-line" "$here/network/delay-line.c" || fail "cannot compile the delay line"
+    isolate=("$here/network/isolate.sh" "$directory")
+    problem=$("${isolate[@]}" "$directory/delay-line" line "$delay" 2>&1 >/dev/null </dev/null) ||
+        fail "cannot set up the delay: $problem; --network needs root or unprivileged user namespaces, and veth devices"
+    properties+=("-Dbench.network.directory=$directory" "-Dbench.delay.micros=$delay" "-Dbench.work.micros=$work")
+}
+
+[[ $mode != network || $action != measure ]] || prepare_network
 
 # Whether a module's class path is complete, and newer than all sources.
 is_built() {
@@ -161,8 +190,8 @@ for ((i = 0; i < repeat; i++)); do
         else
             configure_peer "$(class_path_of "${system%%-*}")"
         fi
-        "$java" "${HEAP[@]}" "${OPENS[@]}" "${client_flags[@]}" "-Dbench.failover.rate=${failover_rate:-500}" \
-            "-Dbench.state.mebibytes=$state" ${properties[@]+"${properties[@]}"} \
+        ${isolate[@]+"${isolate[@]}"} "$java" "${HEAP[@]}" "${OPENS[@]}" "${client_flags[@]}" \
+            "-Dbench.failover.rate=${failover_rate:-500}" "-Dbench.state.mebibytes=$state" ${properties[@]+"${properties[@]}"} \
             "-Dbench.server.flags=${SERVER_HEAP[*]} ${server_flags[*]:-} ${BENCH_SERVER_FLAGS:-}" \
             -cp "$class_path" io.dsfm.ratis.peers.PeerBench \
             "$system" "$run" "$results" "$here/target/logs/$run" "$mode" "$wait_quiet" "$setups" || status=1

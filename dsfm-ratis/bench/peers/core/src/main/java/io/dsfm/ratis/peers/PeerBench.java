@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** Measures the setups of one system. This process runs the client and the load generator. */
 public final class PeerBench {
@@ -30,6 +32,8 @@ public final class PeerBench {
     private static final List<Integer> WINDOWS = List.of(64, 256, 1024);
     private static final List<Integer> RATES = List.of(1_000, 5_000, 10_000, 20_000);
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
+    private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
+    private static final Duration NETWORK_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 5));
     private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
@@ -53,12 +57,16 @@ public final class PeerBench {
         commonFields.put("mode", mode);
         commonFields.put("java", Runtime.version().feature());
         commonFields.put("processors", Runtime.getRuntime().availableProcessors());
+        if (setup.kind() == Setup.Kind.NETWORK) {
+            commonFields.put("delayMicros", DelayLine.DELAY_MICROS);
+            commonFields.put("workMicros", Work.MICROS);
+        }
     }
 
     /**
      * Runs the benchmark. Arguments: system, run id, results file, log directory, mode, seconds to wait for a quiet
      * machine, and a regular expression that selects setups (may be empty). The mode is {@code quick}, {@code full},
-     * {@code operations} or {@code stalls}.
+     * {@code operations}, {@code stalls} or {@code network}.
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         SystemUnderTest system = SystemUnderTest.named(args[0]);
@@ -93,11 +101,22 @@ public final class PeerBench {
             case LOAD, FAILOVER -> mode.equals("quick") || mode.equals("full");
             case OPERATIONS -> mode.equals("operations");
             case STALLS -> mode.equals("stalls");
+            case NETWORK -> mode.equals("network");
         };
     }
 
     /** Returns whether the verdict is "ok". */
     private boolean measure(Path logs) throws Exception {
+        if (setup.kind() != Setup.Kind.NETWORK) {
+            return measure(logs, null);
+        }
+        try (DelayLine line = DelayLine.start(logs)) {
+            record("round-trip", line.probe());
+            return measure(logs, line);
+        }
+    }
+
+    private boolean measure(Path logs, @Nullable DelayLine line) throws Exception {
         try (ServerCluster servers = ServerCluster.start(system, setup, logs);
                 ClusterClient client = system.connect(servers.cluster())) {
             Sender sender = () -> ledger.send(client);
@@ -106,6 +125,7 @@ public final class PeerBench {
             List<String> problems = new ArrayList<>();
             switch (setup.kind()) {
                 case LOAD -> measureLoad(generator);
+                case NETWORK -> problems.addAll(measureNetwork(generator, Objects.requireNonNull(line)));
                 case FAILOVER -> {
                     generator.closedLoop(64, seconds(2, 10));
                     measureFailovers(servers, client, sender);
@@ -173,9 +193,39 @@ public final class PeerBench {
         }
     }
 
+    /** Returns the problems with the delay. */
+    private List<String> measureNetwork(LoadGenerator generator, DelayLine line) throws Exception {
+        // Warm-up. A large window would spend it on the service's work, in a few large batches.
+        generator.closedLoop(4, Duration.ofSeconds(8));
+        generator.closedLoop(1, Duration.ofSeconds(7));
+
+        List<String> problems =
+                new ArrayList<>(recordDelayedLoad("closed-1", line, () -> generator.closedLoop(1, NETWORK_TIME)));
+        problems.addAll(recordDelayedLoad(
+                "open-" + NETWORK_RATE, line, () -> generator.openLoopUntilSaturated(NETWORK_RATE, NETWORK_TIME)));
+        return problems;
+    }
+
+    private List<String> recordDelayedLoad(String name, DelayLine line, Callable<Measurement> load) throws Exception {
+        line.takeTraffic();
+        MachineUse before = MachineUse.now();
+        Measurement measured = load.call();
+        Map<String, Object> figures = figures(measured, before);
+        DelayLine.Traffic traffic = line.takeTraffic();
+        figures.putAll(traffic.figures(measured.latencies().getTotalCount()));
+        record(name, figures);
+        return traffic.problems(DelayLine.DELAY_MICROS);
+    }
+
     private Measurement recordLoad(String name, Callable<Measurement> load) throws Exception {
         MachineUse before = MachineUse.now();
         Measurement measured = load.call();
+        record(name, figures(measured, before));
+        return measured;
+    }
+
+    /** The figures of a load that has just ended. */
+    private static Map<String, Object> figures(Measurement measured, MachineUse before) throws IOException {
         MachineUse after = MachineUse.now();
         Histogram nanos = measured.latencies();
         Map<String, Object> figures = new TreeMap<>(after.since(before));
@@ -187,8 +237,7 @@ public final class PeerBench {
         figures.put("maxMicros", nanos.getMaxValue() / 1e3);
         figures.put("answers", nanos.getTotalCount());
         figures.put("failures", measured.failed());
-        record(name, figures);
-        return measured;
+        return figures;
     }
 
     private void measureFailovers(ServerCluster servers, ClusterClient client, Sender sender) throws Exception {

@@ -72,7 +72,11 @@ public final class ServerCluster implements AutoCloseable {
         Files.createDirectories(node.sharedMemory());
         Files.createDirectories(node.temporaryDirectory());
         String name = "node" + node.index();
-        servers.put(node, LineProcess.start(name, operator.process(node), logs.resolve(name + ".log")));
+        ProcessBuilder process = operator.process(node);
+        if (cluster.hasPrivateNetwork()) {
+            process = PrivateNetwork.onNode(node.index(), process);
+        }
+        servers.put(node, LineProcess.start(name, process, logs.resolve(name + ".log")));
     }
 
     public void awaitStarted(Node node) throws IOException, InterruptedException {

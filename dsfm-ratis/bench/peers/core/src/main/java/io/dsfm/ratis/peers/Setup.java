@@ -22,7 +22,26 @@ public record Setup(String name, Kind kind, Extent extent, String durability, Ma
         /** The waits during the scenario that all systems share. Runs with {@code --operations}. */
         OPERATIONS,
         /** The waits during a scenario of the system's own. Runs with {@code --stalls}. */
-        STALLS
+        STALLS,
+        /** Latency with a delay between the nodes, and a service that takes time. Runs with {@code --network}. */
+        NETWORK
+    }
+
+    /** The groups in which network setups are compared. */
+    public enum Durability {
+        DISK("on disk at a majority"),
+        MEMORY("in memory at a majority"),
+        LEADER("in memory at the leader");
+
+        private final String title;
+
+        Durability(String title) {
+            this.title = title;
+        }
+
+        String title() {
+            return title;
+        }
     }
 
     /** Included in all runs, in full runs only, or only if {@code --setups} selects it. */
@@ -46,6 +65,12 @@ public record Setup(String name, Kind kind, Extent extent, String durability, Ma
 
     public static Setup stalls(String name, String durability, Map<String, String> options) {
         return new Setup(name, Kind.STALLS, Extent.FULL, durability, options);
+    }
+
+    /** The system must use {@link Node#host} and {@link Cluster#clientHost}, since its nodes share no loopback device. */
+    public static Setup network(String name, Durability durability, Map<String, String> options) {
+        Map<String, String> all = merge(options, Map.of(PrivateNetwork.OPTION, "true"));
+        return new Setup(name, Kind.NETWORK, Extent.FULL, durability.title(), all);
     }
 
     public Setup in(Extent otherExtent) {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -38,7 +39,26 @@ public final class Summary {
                                 ? !row.path("mode").asText().equals("quick")
                                 : row.path("run").asText().equals(args[1]))
                         .toList();
-        new Summary(rows).print();
+        Map<Boolean, List<JsonNode>> byNetwork = rows.stream()
+                .collect(Collectors.partitioningBy(
+                        row -> row.path("mode").asText().equals("network")));
+        new Summary(byNetwork.get(false)).print();
+        byNetwork.get(true).stream()
+                .sorted(Comparator.comparingInt(Summary::durabilityRank))
+                .collect(Collectors.groupingBy(Summary::networkTitle, TreeMap::new, Collectors.toList()))
+                .forEach((title, group) -> new Summary(group).printNetwork(title));
+    }
+
+    private static int durabilityRank(JsonNode row) {
+        return Stream.of(Setup.Durability.values())
+                .map(Setup.Durability::title)
+                .toList()
+                .indexOf(row.path("durability").asText());
+    }
+
+    private static String networkTitle(JsonNode row) {
+        return row.path("delayMicros").asInt() + " us of one-way delay between nodes, none to the client, and "
+                + row.path("workMicros").asInt() + " us of work per request";
     }
 
     private void print() {
@@ -47,6 +67,46 @@ public final class Summary {
         }
         printFailovers();
         ScenarioTables.print(rows);
+        if (!rows.isEmpty()) {
+            printVerdicts();
+        }
+    }
+
+    private void printNetwork(String title) {
+        System.out.println("\n## Latency with " + title + " (microseconds)\n");
+        List<String> rates = measurements("open-");
+        List<String> columns =
+                new ArrayList<>(List.of("1 in flight: p50", "p99", "CPU us/request", "runs", "spread of p50"));
+        columns.addAll(columns(rates, "open-", "", List.of("/s: p50 / p99 / p99.9")));
+        table(
+                List.of("closed-1"),
+                columns,
+                setup -> Stream.concat(
+                                Stream.of(
+                                        setup.median("closed-1", "p50Micros"),
+                                        setup.median("closed-1", "p99Micros"),
+                                        setup.median("closed-1", "cpuMicrosPerRequest"),
+                                        setup.runs("closed-1"),
+                                        setup.spread("closed-1", "p50Micros")),
+                                rates.stream().map(setup::openLoop))
+                        .toList());
+
+        System.out.println("\n## The network as measured (microseconds; round trips of a probe,"
+                + " then the packets between nodes with 1 request in flight)\n");
+        table(
+                List.of("round-trip"),
+                List.of(
+                        "between nodes, TCP / UDP",
+                        "client to node, TCP / UDP",
+                        "one-way delay p50 / p99",
+                        "packets/request",
+                        "delay line CPU us/request"),
+                setup -> List.of(
+                        setup.pair("round-trip", "nodeTcpMicros", "nodeUdpMicros"),
+                        setup.pair("round-trip", "clientTcpMicros", "clientUdpMicros"),
+                        setup.pair("closed-1", "delayP50Micros", "delayP99Micros"),
+                        setup.median("closed-1", "delayedPacketsPerRequest"),
+                        setup.median("closed-1", "delayCpuMicrosPerRequest")));
         printVerdicts();
     }
 
@@ -84,7 +144,7 @@ public final class Summary {
                 setup -> windows.stream()
                         .flatMap(window -> Stream.of(
                                 setup.median(window, "perSecond"),
-                                setup.median(window, "p50Micros") + " / " + setup.median(window, "p99Micros"),
+                                setup.pair(window, "p50Micros", "p99Micros"),
                                 setup.median(window, "cpuMicrosPerRequest"),
                                 setup.spread(window, "perSecond")))
                         .toList());
@@ -203,6 +263,10 @@ public final class Summary {
 
         String median(String measurement, String field) {
             return cell(measurement, field, SetupRows::medianOf);
+        }
+
+        String pair(String measurement, String first, String second) {
+            return median(measurement, first) + " / " + median(measurement, second);
         }
 
         String min(String measurement, String field) {

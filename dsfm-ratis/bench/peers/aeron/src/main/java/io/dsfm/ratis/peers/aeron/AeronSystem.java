@@ -17,6 +17,7 @@ import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Server;
 import io.dsfm.ratis.peers.Setup;
+import io.dsfm.ratis.peers.Setup.Durability;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
 import java.io.IOException;
@@ -50,6 +51,7 @@ public final class AeronSystem implements SystemUnderTest {
     private static final int PORT_ARCHIVE = 4;
 
     private static final Map<String, String> YIELD = Map.of("idle", "yield");
+    private static final Map<String, String> FSYNC = Map.of("fileSyncLevel", "2");
     private static final Map<String, String> TUNED_ELECTION = Map.of(
             "heartbeatTimeoutMillis",
             "200",
@@ -74,11 +76,15 @@ public final class AeronSystem implements SystemUnderTest {
                 Setup.load("sync level 0, backoff (default)", "page cache (default)", Map.of()),
                 Setup.load("sync level 1, yield", "fdatasync", Setup.merge(YIELD, Map.of("fileSyncLevel", "1")))
                         .in(Extent.ON_REQUEST),
-                Setup.load("sync level 2, yield", "fsync", Setup.merge(YIELD, Map.of("fileSyncLevel", "2"))),
+                Setup.load("sync level 2, yield", "fsync", Setup.merge(YIELD, FSYNC)),
                 Setup.load("sync level 0, backoff, term length 1m", "page cache (default)", Map.of("termLength", "1m"))
                         .in(Extent.ON_REQUEST),
                 Setup.load("sync level 0, sleep 100 us", "page cache (default)", Map.of("idle", "sleep:100"))
                         .in(Extent.ON_REQUEST),
+                Setup.network("sync level 2, yield", Durability.DISK, Setup.merge(YIELD, FSYNC)),
+                Setup.network("sync level 2, backoff", Durability.DISK, FSYNC),
+                Setup.network("sync level 0, yield", Durability.MEMORY, YIELD),
+                Setup.network("sync level 0, backoff", Durability.MEMORY, Map.of()),
                 Setup.failover("heartbeat timeout 10 s (default)", "page cache (default)", Map.of()),
                 Setup.failover("heartbeat timeout 200 ms", "page cache (default)", TUNED_ELECTION)
                         .in(Extent.QUICK),
@@ -144,7 +150,7 @@ public final class AeronSystem implements SystemUnderTest {
                 .archiveDir(archiveDirectory.toFile())
                 .controlChannel("aeron:udp?endpoint=" + node.address(PORT_ARCHIVE))
                 .localControlChannel("aeron:ipc?term-length=64k")
-                .replicationChannel("aeron:udp?endpoint=" + Cluster.HOST + ":0")
+                .replicationChannel("aeron:udp?endpoint=" + node.host() + ":0")
                 .recordingEventsEnabled(false)
                 .threadingMode(ArchiveThreadingMode.SHARED)
                 .idleStrategySupplier(idle)
@@ -162,7 +168,7 @@ public final class AeronSystem implements SystemUnderTest {
                 .clusterDir(clusterDirectory.toFile())
                 .ingressChannel("aeron:udp?term-length=64k")
                 .logChannel("aeron:udp?term-length=" + cluster.option("termLength", "64m"))
-                .replicationChannel("aeron:udp?endpoint=" + Cluster.HOST + ":0")
+                .replicationChannel("aeron:udp?endpoint=" + node.host() + ":0")
                 .archiveContext(archiveClient.clone())
                 .idleStrategySupplier(idle)
                 .fileSyncLevel(syncLevel);

@@ -7,6 +7,7 @@ import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Operator;
 import io.dsfm.ratis.peers.Setup;
+import io.dsfm.ratis.peers.Setup.Durability;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
 import java.io.IOException;
@@ -66,15 +67,20 @@ public final class DsfmSystem implements SystemUnderTest {
         }
         for (Release level : Release.values()) {
             setups.addAll(withLargeState(level));
+            setups.add(Setup.network(title(level, 1), comparedAt(level), plain(level)));
         }
         return setups;
+    }
+
+    /** Runs the same class as the other systems' servers. */
+    private static Map<String, String> plain(Release level) {
+        return Map.of(RELEASE, name(level), APPLICATION, TableProvider.APPLICATION, VARIANTS, TableProvider.PLAIN);
     }
 
     private static List<Setup> withLargeState(Release level) {
         String name = name(level);
         String durability = durability(level);
-        Map<String, String> plain =
-                Map.of(RELEASE, name, APPLICATION, TableProvider.APPLICATION, VARIANTS, TableProvider.PLAIN);
+        Map<String, String> plain = plain(level);
         Map<String, String> frozen = Map.of(VARIANTS, TableProvider.FROZEN);
         Map<String, String> brief = Setup.merge(plain, Map.of("seconds", "40"));
         Map<String, String> snapshots = Setup.merge(brief, Map.of(SCENARIO, StallScenarios.SNAPSHOTS));
@@ -117,6 +123,14 @@ public final class DsfmSystem implements SystemUnderTest {
         };
     }
 
+    private static Durability comparedAt(Release level) {
+        return switch (level) {
+            case COMMITTED -> Durability.DISK;
+            case COVERED -> Durability.MEMORY;
+            case LOCAL -> Durability.LEADER;
+        };
+    }
+
     private static String name(Release level) {
         return level.name().toLowerCase(Locale.ROOT);
     }
@@ -131,7 +145,7 @@ public final class DsfmSystem implements SystemUnderTest {
     }
 
     static HostPort clientAddress(Node node) {
-        return new HostPort(Cluster.HOST, node.port(CLIENT_PORT));
+        return new HostPort(node.host(), node.port(CLIENT_PORT));
     }
 
     static Release release(Cluster cluster) {

@@ -16,7 +16,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * The service with a large state, as a DSFM application.
+ * The {@link CountingStateMachine} as a DSFM application, for setups with a large state or with work per request.
  *
  * <p>A system property selects the specification version, and so stands in for installing a new jar. All versions have
  * the same rules.

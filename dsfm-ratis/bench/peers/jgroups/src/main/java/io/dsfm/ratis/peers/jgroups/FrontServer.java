@@ -21,9 +21,9 @@ final class FrontServer implements AutoCloseable {
     private final ServerSocket socket;
     private final Service service;
 
-    FrontServer(int port, Service service) throws IOException {
+    FrontServer(InetAddress host, int port, Service service) throws IOException {
         this.service = service;
-        this.socket = new ServerSocket(port, 10, InetAddress.getLoopbackAddress());
+        this.socket = new ServerSocket(port, 10, host);
         Frames.startDaemon("front server", this::accept);
     }
 

@@ -6,6 +6,7 @@ import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Server;
 import io.dsfm.ratis.peers.Setup;
+import io.dsfm.ratis.peers.Setup.Durability;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
 import java.io.DataInput;
@@ -43,13 +44,14 @@ import org.jgroups.util.NameCache;
 /**
  * jgroups-raft over TCP. It has no external client, so each node runs a {@link FrontServer}.
  *
- * <p>Options: {@code fsync}; {@code verifySuspectMillis}, the time before a disconnected node is declared failed;
+ * <p>Options: {@code fsync}; {@code tcpNoDelay}; {@code verifySuspectMillis}, the time before a disconnected node is declared failed;
  * {@code resendMillis}, how long the leader must be idle before it resends entries to a follower;
  * {@code maxLogMebibytes}, the log size that triggers a snapshot.
  */
 public final class JGroupsSystem implements SystemUnderTest {
 
     private static final Map<String, String> FSYNC = Map.of("fsync", "true");
+    private static final Map<String, String> NO_DELAY = Map.of("tcpNoDelay", "true");
     /**
      * The leader resends missing entries only when idle. With the default of 1,000 ms, a restarted node never catches
      * up under a steady load.
@@ -70,6 +72,10 @@ public final class JGroupsSystem implements SystemUnderTest {
         return List.of(
                 Setup.load("file log", "page cache (default)", Map.of()).in(Extent.QUICK),
                 Setup.load("file log, fsync", "fsync", FSYNC),
+                Setup.network("file log, fsync", Durability.DISK, FSYNC),
+                Setup.network("file log, fsync, TCP_NODELAY", Durability.DISK, Setup.merge(FSYNC, NO_DELAY)),
+                Setup.network("file log", Durability.MEMORY, Map.of()),
+                Setup.network("file log, TCP_NODELAY", Durability.MEMORY, NO_DELAY),
                 Setup.failover("verify suspect 1000 ms (default)", "page cache (default)", RESEND),
                 Setup.failover("verify suspect 150 ms", "page cache (default)", Setup.merge(RESEND, SHORT_TIMEOUT))
                         .in(Extent.QUICK),
@@ -81,7 +87,7 @@ public final class JGroupsSystem implements SystemUnderTest {
     @Override
     public AutoCloseable startServer(Node node, CountingStateMachine machine) throws Exception {
         Cluster cluster = node.cluster();
-        InetAddress host = InetAddress.getLoopbackAddress();
+        InetAddress host = InetAddress.getByName(node.host());
         RAFT raft = new RAFT()
                 .members(cluster.nodes().stream().map(JGroupsSystem::raftId).toList())
                 .raftId(raftId(node))
@@ -94,13 +100,14 @@ public final class JGroupsSystem implements SystemUnderTest {
         }
         TCP transport = new TCP();
         transport.setBindAddress(host).setBindPort(node.port(1)).setPortRange(0);
+        transport.tcpNodelay(cluster.option("tcpNoDelay", transport.tcpNodelay()));
         VERIFY_SUSPECT2 verifySuspect = new VERIFY_SUSPECT2();
         verifySuspect.setTimeout(cluster.option("verifySuspectMillis", (int) verifySuspect.getTimeout()));
         JChannel channel = new JChannel(
                 transport,
                 new TCPPING()
                         .initialHosts(cluster.nodes().stream()
-                                .map(member -> new InetSocketAddress(host, member.port(1)))
+                                .map(member -> new InetSocketAddress(member.host(), member.port(1)))
                                 .toList())
                         .portRange(0),
                 new MERGE3(),
@@ -121,7 +128,7 @@ public final class JGroupsSystem implements SystemUnderTest {
         channel.setName(raftId(node));
         RaftHandle handle = new RaftHandle(channel, new Machine(machine));
         channel.connect("bench-peers");
-        FrontServer front = new FrontServer(node.port(0), new FrontServer.Service() {
+        FrontServer front = new FrontServer(host, node.port(0), new FrontServer.Service() {
             @Override
             public int leader() {
                 Address leader = handle.leader();
@@ -161,7 +168,7 @@ public final class JGroupsSystem implements SystemUnderTest {
     @Override
     public ClusterClient connect(Cluster cluster) {
         return new FrontClient(cluster.nodes().stream()
-                .map(node -> new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port(0)))
+                .map(node -> new InetSocketAddress(node.host(), node.port(0)))
                 .toList());
     }
 

@@ -24,6 +24,7 @@ import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Server;
 import io.dsfm.ratis.peers.Setup;
+import io.dsfm.ratis.peers.Setup.Durability;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
 import java.io.BufferedInputStream;
@@ -69,6 +70,9 @@ public final class JRaftSystem implements SystemUnderTest {
         return List.of(
                 Setup.load("sync", "fsync (default)", Map.of()).in(Extent.QUICK),
                 Setup.load("no sync", "page cache", Map.of("sync", "false")),
+                Setup.network("sync", Durability.DISK, Map.of()),
+                Setup.network("no sync", Durability.MEMORY, Map.of("sync", "false"))
+                        .in(Extent.ON_REQUEST),
                 Setup.failover("election 1000-2000 ms (default)", "fsync (default)", Map.of()),
                 Setup.failover("election 150-300 ms", "fsync (default)", TUNED_ELECTION)
                         .in(Extent.QUICK),
@@ -93,8 +97,7 @@ public final class JRaftSystem implements SystemUnderTest {
         options.setFsm(new Machine(machine));
         options.setRaftOptions(raftOptions);
 
-        RpcServer rpcServer =
-                new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(Cluster.HOST, node.port(0), true));
+        RpcServer rpcServer = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(node.host(), node.port(0), true));
         RaftRpcServerFactory.addRaftRequestProcessors(rpcServer);
         RaftGroupService service = new RaftGroupService(GROUP, peerId(node), options, rpcServer);
         rpcServer.registerProcessor(new Processor(service));
@@ -145,7 +148,7 @@ public final class JRaftSystem implements SystemUnderTest {
     }
 
     private static PeerId peerId(Node node) {
-        return new PeerId(Cluster.HOST, node.port(0), 0);
+        return new PeerId(node.host(), node.port(0), 0);
     }
 
     private static final class Machine extends StateMachineAdapter {

@@ -6,6 +6,7 @@ import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.peers.CountingStateMachine;
 import io.dsfm.ratis.peers.Node;
 import io.dsfm.ratis.peers.Setup;
+import io.dsfm.ratis.peers.Setup.Durability;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
 import java.io.IOException;
@@ -76,6 +77,7 @@ public abstract class RatisSystem implements SystemUnderTest {
             return List.of(
                     Setup.load("fsync", "fsync (default)", Map.of()).in(Extent.QUICK),
                     Setup.load("fsync, appender wait 0", "fsync (default)", NO_WAIT),
+                    Setup.network("fsync, appender wait 0", Durability.DISK, NO_WAIT),
                     Setup.load("unsafe-flush", "page cache, fsync later", UNSAFE_FLUSH),
                     Setup.load("async-flush", "fsync, while writing on", ASYNC_FLUSH)
                             .in(Extent.ON_REQUEST),
@@ -97,6 +99,7 @@ public abstract class RatisSystem implements SystemUnderTest {
             return List.of(
                     Setup.load("fsync", "fsync (default)", CLIENTS).in(Extent.QUICK),
                     Setup.load("fsync, appender wait 0", "fsync (default)", Setup.merge(CLIENTS, NO_WAIT)),
+                    Setup.network("fsync, appender wait 0", Durability.DISK, Setup.merge(CLIENTS, NO_WAIT)),
                     Setup.load("unsafe-flush", "page cache, fsync later", Setup.merge(CLIENTS, UNSAFE_FLUSH))
                             .in(Extent.ON_REQUEST),
                     Setup.load("one async client, fsync", "fsync (default)", Map.of())
@@ -109,9 +112,9 @@ public abstract class RatisSystem implements SystemUnderTest {
     @Override
     public AutoCloseable startServer(Node node, CountingStateMachine machine) throws IOException {
         RaftProperties properties = properties(node.cluster());
-        GrpcConfigKeys.Server.setHost(properties, Cluster.HOST);
+        GrpcConfigKeys.Server.setHost(properties, node.host());
         GrpcConfigKeys.Server.setPort(properties, node.port(0));
-        NettyConfigKeys.Server.setHost(properties, Cluster.HOST);
+        NettyConfigKeys.Server.setHost(properties, node.host());
         NettyConfigKeys.Server.setPort(properties, node.port(0));
         Path storage = node.directory().resolve("raft");
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
