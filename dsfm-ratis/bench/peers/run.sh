@@ -23,8 +23,9 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --network          latency with a delay between the nodes, none to the client, and a service that takes time
   --delay MICROS     with --network: the one-way delay, 50 to 9999 (default: 250)
   --work MICROS      with --network: the service's CPU time per request, 0 to 9999 (default: 200)
+  --warm-up S        with --network: the warm-up in seconds (default: 20)
   --rate N           in these three scenarios: requests per second (default: 5000; garbage collection: 20000; --network: 500)
-  --seconds N        in these three scenarios: the duration (default: 300; --stalls: 40, plus its events; --network: 5 per load)
+  --seconds N        in these three scenarios: the duration (default: 300; --stalls: 40, plus its events; --network: 3 per load)
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
   --repeat N         run everything N times
   --failover-rate N  requests per second while the leader is killed (default: 500; quick: 100)
@@ -55,7 +56,7 @@ systems=() properties=() isolate=()
 while (($#)); do
     case $1 in
         --setups | --results | --class-path) (($# > 1)) || fail "$1 needs a value" ;;
-        --repeat | --failover-rate | --kills | --rate | --seconds) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
+        --repeat | --failover-rate | --kills | --rate | --seconds | --warm-up) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
         --state) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999" ;;
         --delay) [[ ${2:-} =~ ^([5-9][0-9]|[1-9][0-9]{2,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 50 to 9999 (microseconds)" ;;
         --work) [[ ${2:-} =~ ^(0|[1-9][0-9]{0,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999 (microseconds)" ;;
@@ -70,6 +71,7 @@ while (($#)); do
         --delay) delay=$2 network_option=$1 && shift ;;
         --work) work=$2 network_option=$1 && shift ;;
         --rate | --seconds) properties+=("-Dbench.${1#--}=$2") && scenario_option=$1 && shift ;;
+        --warm-up) properties+=("-Dbench.warm-up=$2") && network_option=$1 && shift ;;
         --kills) properties+=("-Dbench.kills=$2") && shift ;;
         --setups) setups=$2 && shift ;;
         --repeat) repeat=$2 && shift ;;

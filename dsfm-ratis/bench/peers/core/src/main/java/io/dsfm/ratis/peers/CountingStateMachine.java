@@ -57,7 +57,7 @@ public final class CountingStateMachine {
 
     /** Consumes {@link #REQUEST_LENGTH} bytes. In network setups, it also does the {@link Work}. */
     public synchronized byte[] apply(ByteBuffer request) {
-        if (Work.MICROS > 0) {
+        if (Work.MICROS > 0 && request.getLong(request.position()) != Work.SKIP) {
             Work.spin(Work.MICROS, System::nanoTime);
         }
         for (int i = 0; i < REQUEST_LENGTH; i += Long.BYTES) {

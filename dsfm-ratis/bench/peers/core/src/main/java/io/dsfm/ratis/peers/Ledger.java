@@ -20,6 +20,12 @@ final class Ledger {
     private final LongAdder sumOfCounts = new LongAdder();
     private final LongAccumulator highestCount = new LongAccumulator(Math::max, 0);
     private volatile @Nullable Throwable lastFailure;
+    private volatile boolean skipsWork;
+
+    /** Sets whether the following requests skip the service's {@link Work}. */
+    void skipWork(boolean skips) {
+        skipsWork = skips;
+    }
 
     /** Sends the next request, and records its outcome. */
     CompletableFuture<byte[]> send(ClusterClient client) {
@@ -40,6 +46,9 @@ final class Ledger {
         ByteBuffer request = ByteBuffer.allocate(CountingStateMachine.REQUEST_LENGTH);
         while (request.hasRemaining()) {
             request.putLong(number * 0x9E3779B97F4A7C15L + request.position());
+        }
+        if (skipsWork) {
+            request.putLong(0, Work.SKIP);
         }
         return request.array();
     }

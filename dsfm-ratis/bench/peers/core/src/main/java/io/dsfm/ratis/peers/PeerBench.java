@@ -33,7 +33,8 @@ public final class PeerBench {
     private static final List<Integer> RATES = List.of(1_000, 5_000, 10_000, 20_000);
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
     private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
-    private static final Duration NETWORK_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 5));
+    private static final Duration NETWORK_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
+    private static final Duration NETWORK_WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 20));
     private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
@@ -195,9 +196,12 @@ public final class PeerBench {
 
     /** Returns the problems with the delay. */
     private List<String> measureNetwork(LoadGenerator generator, DelayLine line) throws Exception {
-        // Warm-up. A large window would spend it on the service's work, in a few large batches.
-        generator.closedLoop(4, Duration.ofSeconds(8));
-        generator.closedLoop(1, Duration.ofSeconds(7));
+        Duration fifth = NETWORK_WARM_UP.dividedBy(5);
+        ledger.skipWork(true); // otherwise the JIT compiler gets too few requests, and too little CPU time
+        generator.closedLoop(64, fifth.multipliedBy(3));
+        generator.closedLoop(1, fifth);
+        ledger.skipWork(false);
+        generator.closedLoop(1, fifth);
 
         List<String> problems =
                 new ArrayList<>(recordDelayedLoad("closed-1", line, () -> generator.closedLoop(1, NETWORK_TIME)));

@@ -11,6 +11,9 @@ public final class Work {
 
     static final int MICROS = Integer.getInteger(PROPERTY, 0);
 
+    /** A request that starts with this number needs no work. */
+    static final long SKIP = 0;
+
     /** A longer gap between two readings of the clock means that the thread was not running. */
     private static final long MAX_STEP_NANOS = TimeUnit.MICROSECONDS.toNanos(5);
 
