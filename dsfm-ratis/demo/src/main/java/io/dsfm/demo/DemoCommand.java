@@ -332,7 +332,7 @@ final class DemoCommand implements Callable<Integer> {
         try {
             DemoReport result = drill != null
                     ? drill.run(context)
-                    : new Demo(context, orderFlow, new DefaultRun(context.options(), stay)).run((cluster, finished) -> {
+                    : new Demo(context, orderFlow, new DefaultRun(stay)).run((cluster, finished) -> {
                         if (stay) {
                             publish(finished);
                             stayUp(cluster, context.progress());

@@ -273,7 +273,7 @@ public class Arbiter {
         long position = outcomes.position;
         int first = outcomes.firstExcept(instance);
         OutcomeRun other = first < 0 ? null : outcomes.byInstance[first];
-        if (other != null && !OutcomeRun.agree(other, outcome, position)) {
+        if (other != null && !OutcomeRun.agree(outcome, other, position)) {
             effects.divergence(DivergenceReport.of(first, other.at(position), instance, outcome.at(position)));
             setDisputed(outcomes, true);
         }
