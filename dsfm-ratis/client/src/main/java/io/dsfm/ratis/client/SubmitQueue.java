@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Hands requests from any thread to the client's event loop, and enforces the window with permits.
  *
  * <p>The requests themselves are the nodes of a lock-free stack, so adding one allocates nothing. A drain takes the whole
- * stack at once and reverses it.
+ * stack in one step and reverses it.
  *
  * <p>Threading: any thread adds; the event loop drains and releases permits.
  *
