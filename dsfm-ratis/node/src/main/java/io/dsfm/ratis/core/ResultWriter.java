@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the replica's thread.
  */
 final class ResultWriter {
-    private static final int BLOCK_RESULTS = 512;
-    private static final int BLOCK_BYTES = 32 * ResultRun.OUTPUT_BYTES_MAX;
+    // Blocks double up to these sizes, so that a short-lived replica stays cheap.
+    private static final int FIELDS_MAX = 512 * ResultRun.FIELDS;
+    private static final int BYTES_MAX = 32 * ResultRun.OUTPUT_BYTES_MAX;
 
     private final ReplicaCursor cursor;
-    private long[] fields = new long[0];
+    private long[] fields = new long[8 * ResultRun.FIELDS];
     private int fieldsEnd;
-    private byte[] outputs = new byte[0];
+    private byte[] outputs = new byte[ResultRun.OUTPUT_BYTES_MAX];
     private int outputsEnd;
     /** The start of the run that the next result may extend, or null. */
     private @Nullable ResultRun start;
@@ -58,12 +59,12 @@ final class ResultWriter {
 
     private void reserve(int length) {
         if (fieldsEnd == fields.length) {
-            fields = new long[BLOCK_RESULTS * ResultRun.FIELDS];
+            fields = new long[Math.min(2 * fields.length, FIELDS_MAX)];
             fieldsEnd = 0;
             endRun();
         }
         if (length > outputs.length - outputsEnd) {
-            outputs = new byte[BLOCK_BYTES];
+            outputs = new byte[Math.min(2 * outputs.length, BYTES_MAX)];
             outputsEnd = 0;
             endRun();
         }
