@@ -44,8 +44,8 @@ final class NodeEvents implements GroupStateMachine.Listener {
         if (!parts.inputPath.mayAppend()) {
             return;
         }
-        // The caller is usually the event loop that delivered an acknowledgement, and can append inline. At local,
-        // it is a busy instance. A Ratis thread must not append: it could deadlock on the append lock.
+        // The caller is usually the event loop that delivered an acknowledgement, and can append inline.
+        // At local, it is a busy instance. A Ratis thread must not append: it could deadlock on the append lock.
         if (isLocal || Thread.currentThread() instanceof Daemon) {
             parts.inputPath.signal();
         } else {
