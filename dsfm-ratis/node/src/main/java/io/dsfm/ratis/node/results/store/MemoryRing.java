@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread.
  *
  * <p>Invariants: holds the sequences {@code first} to {@code last}, inclusive, each in the slot {@code sequence %
- * capacity}; empty if {@code first > last}. A shared block is reused once none of its records is
- * left, so that the old generation does not fill with them.
+ * capacity}; empty if {@code first > last}. An emptied shared block is reused, so that the old generation does not
+ * fill with garbage.
  */
 final class MemoryRing {
 
@@ -38,6 +38,8 @@ final class MemoryRing {
     private int filled;
     /** The earlier shared blocks, oldest first. */
     private final ArrayDeque<Full> full = new ArrayDeque<>();
+    /** The shared block that was emptied last, until it is reused. */
+    private byte @Nullable [] spare;
 
     private long first = 1;
     private long last;
@@ -60,7 +62,10 @@ final class MemoryRing {
         bytes = 0;
     }
 
-    /** Copies the record in the first {@code length} bytes of the array. */
+    /**
+     * Appends the record in the first {@code length} bytes of the array. The caller may reuse the array only if the
+     * record does not fill it.
+     */
     void append(byte[] record, int length) {
         long count = last - first + 1;
         if (count == blocks.length) {
@@ -81,7 +86,7 @@ final class MemoryRing {
     private void put(int slot, byte[] record, int length) {
         lengths[slot] = length;
         if (length > SHARED_BYTES_MAX) {
-            blocks[slot] = Arrays.copyOf(record, length);
+            blocks[slot] = length == record.length ? record : Arrays.copyOf(record, length);
             offsets[slot] = 0;
             return;
         }
@@ -98,12 +103,16 @@ final class MemoryRing {
         if (shared.length > 0) {
             full.add(new Full(shared, last - 1));
         }
-        byte[] free = null;
-        while (!full.isEmpty() && full.getFirst().lastSequence < first) {
-            free = full.removeFirst().block;
-        }
-        shared = free == null ? new byte[BLOCK_BYTES] : free;
+        dropEmptiedBlocks();
+        shared = spare == null ? new byte[BLOCK_BYTES] : spare;
+        spare = null;
         filled = 0;
+    }
+
+    private void dropEmptiedBlocks() {
+        while (!full.isEmpty() && full.getFirst().lastSequence < first) {
+            spare = full.removeFirst().block;
+        }
     }
 
     private void grow() {
@@ -128,6 +137,7 @@ final class MemoryRing {
         bytes -= lengths[slot(first)];
         blocks[slot(first)] = null;
         first++;
+        dropEmptiedBlocks();
     }
 
     private int slot(long sequence) {
@@ -144,6 +154,11 @@ final class MemoryRing {
         return lengths[slot] > SHARED_BYTES_MAX
                 ? block
                 : Arrays.copyOfRange(block, offsets[slot], offsets[slot] + lengths[slot]);
+    }
+
+    /** Returns the number of full shared blocks that the ring retains. */
+    int fullBlocks() {
+        return full.size();
     }
 
     /** Returns the lowest sequence, or {@code last + 1} if the ring is empty. */

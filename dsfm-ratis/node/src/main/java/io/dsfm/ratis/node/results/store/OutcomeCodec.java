@@ -13,7 +13,7 @@ import io.dsfm.ratis.stream.ResultCodec;
  */
 public final class OutcomeCodec {
 
-    /** An upper bound on the size of the record for a result in a {@link ResultRun}. */
+    /** Exceeds the size of the record for any result in a {@link ResultRun}, since a record omits the timer count. */
     public static final int RUN_RECORD_BYTES_MAX = ResultCodec.HEADER_BYTES + ResultRun.OUTPUT_BYTES_MAX;
 
     private OutcomeCodec() {}
@@ -38,18 +38,18 @@ public final class OutcomeCodec {
 
     /** Encodes an outcome, which must be a new result. */
     public static byte[] encode(Outcome outcome) {
-        Response answer = outcome.response();
-        if (!outcome.isNewResult() || answer == null) {
+        Response response = outcome.response();
+        if (!outcome.isNewResult() || response == null) {
             throw new IllegalArgumentException("not a new result: outcome=" + outcome);
         }
         return ResultCodec.encode(
-                answer.sequence(),
-                answer.index(),
-                answer.timestampNanos(),
+                response.sequence(),
+                response.index(),
+                response.timestampNanos(),
                 outcome.clientId(),
                 outcome.number(),
                 outcome.chainDigest(),
-                answer.output(),
-                OutputReader.resultBytes(answer.output()));
+                response.output(),
+                OutputReader.resultBytes(response.output()));
     }
 }

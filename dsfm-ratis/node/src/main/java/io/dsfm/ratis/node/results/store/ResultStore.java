@@ -102,12 +102,12 @@ public final class ResultStore {
         return wasEmpty;
     }
 
-    /** Appends a record, which may repeat a stored one. */
+    /** Appends a record, which may repeat a stored one. The store may keep the array. */
     public Appended append(byte[] record) {
         return append(record, record.length);
     }
 
-    /** Like {@link #append(byte[])}, for a record in the first {@code length} bytes of an array. It is copied. */
+    /** Like {@link #append(byte[])}, for the first {@code length} bytes of an array. A longer array is never kept. */
     public Appended append(byte[] record, int length) {
         long sequence = ResultCodec.sequence(record);
         long chain = ResultCodec.chainDigest(record);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -43,6 +44,31 @@ final class MemoryRingTest {
             assertThat(ring.find(first - 1)).isNull();
             assertThat(ring.find(last + 1)).isNull();
         }
+    }
+
+    @Test
+    void freesSharedBlocksWhoseRecordsAreEvictedByLargeOnes() {
+        int bytesMax = 8 * MemoryRing.BLOCK_BYTES;
+        MemoryRing ring = new MemoryRing(RECORDS, bytesMax);
+        byte[] small = new byte[MemoryRing.SHARED_BYTES_MAX];
+        for (int bytes = 0; bytes < bytesMax; bytes += small.length) {
+            ring.append(small, small.length);
+        }
+        assertThat(ring.fullBlocks()).isEqualTo(7);
+
+        ring.append(new byte[bytesMax], bytesMax);
+
+        assertThat(ring.fullBlocks()).isZero();
+    }
+
+    @Test
+    void keepsALargeRecordWithoutCopyingIt() {
+        MemoryRing ring = new MemoryRing(RECORDS, MemoryRing.BLOCK_BYTES);
+        byte[] record = new byte[MemoryRing.SHARED_BYTES_MAX + 1];
+
+        ring.append(record, record.length);
+
+        assertThat(ring.find(1)).isSameAs(record);
     }
 
     /** Mostly short; some at the limit of what shares a block, some longer than a block. */
