@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core;
 
+import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class OutcomeRing {
 
     private static final int INITIAL_SLOTS = 256;
+    /** Enough for the inputs of a few entries, whose sets are dropped together when the slowest instance catches up. */
+    private static final int SPARES_MAX = 4_096;
 
     /** Sentinel for a position without outcomes. Must not be modified. */
     private final OutcomeSet none;
@@ -21,8 +24,8 @@ final class OutcomeRing {
     private final int instances;
     private final int slotsMax;
     private @Nullable OutcomeSet[] slots;
-    /** The last dropped set, kept for reuse. */
-    private @Nullable OutcomeSet spare;
+    /** Dropped sets, kept for reuse. */
+    private final ArrayDeque<OutcomeSet> spares = new ArrayDeque<>();
 
     /** Creates a ring that can hold at least {@code span} consecutive positions. */
     OutcomeRing(int instances, int span) {
@@ -56,8 +59,7 @@ final class OutcomeRing {
     OutcomeSet begin(long position, long nowNanos) {
         OutcomeSet outcomes = slots[slot(position)];
         if (outcomes == null) {
-            outcomes = spare != null ? spare : new OutcomeSet(instances);
-            spare = null;
+            outcomes = spares.isEmpty() ? new OutcomeSet(instances) : spares.pop();
             slots[slot(position)] = outcomes;
         }
         outcomes.occupy(position, nowNanos);
@@ -68,8 +70,10 @@ final class OutcomeRing {
         OutcomeSet outcomes = slots[slot(position)];
         if (outcomes != null && outcomes.position == position) {
             outcomes.clear();
-            spare = outcomes;
             slots[slot(position)] = null;
+            if (spares.size() < SPARES_MAX) {
+                spares.push(outcomes);
+            }
         }
     }
 

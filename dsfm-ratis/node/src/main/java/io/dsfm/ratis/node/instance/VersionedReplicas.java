@@ -124,6 +124,10 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     }
 
     BuildStore of(int version) {
+        BuildStore known = ran.get(version); // first, since this runs for every entry and the lambda is an allocation
+        if (known != null) {
+            return known;
+        }
         return ran.computeIfAbsent(
                 version,
                 key -> builds.stream()
