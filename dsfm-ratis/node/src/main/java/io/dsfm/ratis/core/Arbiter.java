@@ -144,6 +144,7 @@ public class Arbiter {
         effects.first(run);
     }
 
+    /** Accepts the one outcome of a run that is at {@code position}. */
     private void offer(int instance, OutcomeRun outcome, long position, long nowNanos) {
         if (!weighFallbacks(instance, outcome, position)) {
             advance();
@@ -333,11 +334,13 @@ public class Arbiter {
         }
     }
 
+    /** Decides as many positions as possible, and passes on the results. */
     private void decide() {
         advance();
         effects.flush();
     }
 
+    /** Like {@link #decide}, but the last results stay in the {@link ResultMerger}, so that later ones can join them. */
     private void advance() {
         while (decided < highest) {
             OutcomeSet outcomes = ring.at(decided + 1);

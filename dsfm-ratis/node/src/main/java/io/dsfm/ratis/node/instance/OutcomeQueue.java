@@ -67,7 +67,11 @@ public final class OutcomeQueue {
         return true;
     }
 
-    /** Adds a result as reported by {@link io.dsfm.ratis.core.OutcomeListener#onResult}. Returns false if the queue is full. */
+    /**
+     * Adds the result at {@code position} of the run that begins with {@code start}.
+     *
+     * @return false if the queue is full.
+     */
     boolean offer(ResultRun start, long position) {
         Growing run = writing;
         if (run == null || run.start != start) {

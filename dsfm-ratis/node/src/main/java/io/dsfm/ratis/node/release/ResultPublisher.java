@@ -20,6 +20,7 @@ import io.dsfm.ratis.proto.Settlement;
 import io.dsfm.statemachine.Digest64;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,48 +62,65 @@ public final class ResultPublisher implements ReleaseEffects {
         } else {
             onFinal(run);
         }
+        if (sinks.isEmpty()) {
+            return; // as on a follower
+        }
         if (run instanceof ResultRun results) {
-            sendAll(results, isProvisional, false);
+            sendAll(results, isProvisional);
         } else {
             send((Outcome) run, isProvisional);
         }
     }
 
-    /** Sends each result, or its confirmation, to its client. */
-    private void sendAll(ResultRun run, boolean isProvisional, boolean isConfirmation) {
-        if (sinks.isEmpty()) {
-            return;
-        }
+    private void sendAll(ResultRun run, boolean isProvisional) {
         OutcomeSink sink = null;
         for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
-            long clientId = run.clientIdAt(position);
-            if (position == run.firstPosition() || clientId != run.clientIdAt(position - 1)) {
-                sink = sinks.find(clientId, run.owner());
-                if (sink != null) {
-                    unflushed.add(sink);
-                }
-            }
-            if (sink == null) {
-                continue;
-            }
-            long sessionId = run.sessionIdAt(position);
-            long number = run.numberAt(position);
-            long sequence = run.sequenceAt(position);
-            if (isConfirmation) {
-                sink.onConfirmed(clientId, sessionId, number, run.logIndex(), sequence);
-            } else {
+            sink = sinkAt(run, position, sink);
+            if (sink != null) {
                 sink.onResult(
-                        clientId,
-                        sessionId,
-                        number,
+                        run.clientIdAt(position),
+                        run.sessionIdAt(position),
+                        run.numberAt(position),
                         run.logIndex(),
-                        sequence,
+                        run.sequenceAt(position),
                         run.timestampNanos(),
                         isProvisional,
                         run.outputs(),
                         run.outputOffsetAt(position));
             }
         }
+    }
+
+    private void confirmAll(ResultRun run) {
+        OutcomeSink sink = null;
+        for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
+            sink = sinkAt(run, position, sink);
+            if (sink != null) {
+                sink.onConfirmed(
+                        run.clientIdAt(position),
+                        run.sessionIdAt(position),
+                        run.numberAt(position),
+                        run.logIndex(),
+                        run.sequenceAt(position));
+            }
+        }
+    }
+
+    /**
+     * Returns the sink of a result's client, or null, and marks it for the next flush.
+     *
+     * @param previous the sink of the preceding result, which saves the lookup if the client is the same
+     */
+    private @Nullable OutcomeSink sinkAt(ResultRun run, long position, @Nullable OutcomeSink previous) {
+        long clientId = run.clientIdAt(position);
+        if (position > run.firstPosition() && clientId == run.clientIdAt(position - 1)) {
+            return previous;
+        }
+        OutcomeSink sink = sinks.find(clientId, run.owner());
+        if (sink != null) {
+            unflushed.add(sink);
+        }
+        return sink;
     }
 
     private void send(Outcome outcome, boolean isProvisional) {
@@ -159,7 +177,7 @@ public final class ResultPublisher implements ReleaseEffects {
     public void confirm(OutcomeRun run) {
         onFinal(run);
         if (run instanceof ResultRun results) {
-            sendAll(results, false, true);
+            confirmAll(results);
         } else {
             settle((Outcome) run, Settlement.CONFIRMED);
         }

@@ -310,15 +310,15 @@ public final class StreamAgent implements Runnable {
     }
 
     private void take(Outcome outcome) {
-        Response answer = outcome.response();
-        if (answer == null) {
+        Response response = outcome.response();
+        if (response == null) {
             return;
         }
-        long sequence = answer.sequence();
+        long sequence = response.sequence();
         if (outcome.stateDigest() != 0) {
             stateDigests.add(sequence, outcome.stateDigest());
         }
-        if (accept(sequence, answer.outputDigest(), outcome.chainDigest())) {
+        if (accept(sequence, response.outputDigest(), outcome.chainDigest())) {
             onStored(sequence, store.append(OutcomeCodec.encode(outcome)));
         }
     }
