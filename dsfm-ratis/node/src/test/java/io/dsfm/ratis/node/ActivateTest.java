@@ -226,8 +226,9 @@ final class ActivateTest extends VersionedGroup {
                     .containsOnly(group.digestsAt(210).get(0));
             // The node can report the snapshot's digest before its reply has reached the leader.
             TestGroup.eventually(
-                    "the leader has the reply", () -> !group.installed().isEmpty());
-            assertThat(group.installed()).containsExactly(InstallSnapshotResult.SUCCESS);
+                    "the leader has the reply",
+                    () -> !group.partition().installed().isEmpty());
+            assertThat(group.partition().installed()).containsExactly(InstallSnapshotResult.SUCCESS);
             assertThat(group.status(away).getSpecificationVersion()).isEqualTo(2);
         }
     }

@@ -169,7 +169,7 @@ final class AddedAgainTest {
 
     /** Returns when the new node is cut off, with the first entries of the log. */
     private static CompletableFuture<Void> beginToAdd(TestGroup group, String node) {
-        group.isolateWithFirstEntries(node);
+        group.partition().isolateWithFirstEntries(node);
         AtomicReference<CompletableFuture<Void>> added = new AtomicReference<>(add(group, node));
         TestGroup.eventually("it has the beginning of the log", () -> {
             if (added.get().isCompletedExceptionally()) {

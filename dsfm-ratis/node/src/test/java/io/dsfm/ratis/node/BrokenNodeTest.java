@@ -34,7 +34,7 @@ final class BrokenNodeTest {
                 }
             });
 
-            group.plantError(leader, message);
+            group.partition().plantError(leader, message);
 
             assertThatThrownBy(() -> end.get(30, TimeUnit.SECONDS))
                     .hasRootCauseInstanceOf(NoClassDefFoundError.class)

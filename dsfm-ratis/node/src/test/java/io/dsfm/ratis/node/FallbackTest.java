@@ -201,7 +201,7 @@ final class FallbackTest extends ReplayedGroup {
             for (String node : List.of("n1", "n3")) {
                 eventually(node + " has the entry", () -> execution(node).feed().lastIndex() >= index);
             }
-            group.die("n2");
+            group.partition().die("n2");
             broken.resume();
             eventually("n1 has failed", () -> broken.fallbacks() == 1);
 

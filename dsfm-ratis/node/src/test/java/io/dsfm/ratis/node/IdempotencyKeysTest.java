@@ -92,7 +92,7 @@ final class IdempotencyKeysTest {
     @Test
     void keysAreRefusedWhileAMemberIsTooOldAndTheSessionGoesOn() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain")) {
-            group.makeEarlier("n2"); // it does not campaign either
+            group.partition().makeEarlier("n2"); // it does not campaign either
             try (GroupClient client = group.start().client()) {
                 client.submit(input("one")).join();
                 CompletableFuture<Result> keyed = client.submit(input("two"), KEY);

@@ -153,11 +153,11 @@ final class LeadershipTransferTest {
                     "a successor is designated", () -> successors.designated().isPresent());
             String designated = successors.designated().orElseThrow();
             long term = group.status(leader).getTerm();
-            group.withhold(leader, designated);
+            group.partition().withhold(leader, designated);
             client.submit(input("on its way")).get(30, TimeUnit.SECONDS);
 
             group.leaveElectionsToNodes();
-            group.die(leader);
+            group.partition().die(leader);
 
             String next = group.awaitLeaderOtherThan(leader);
             assertThat(next).isNotEqualTo(designated);

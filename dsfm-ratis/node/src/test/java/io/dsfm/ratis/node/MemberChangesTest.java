@@ -261,9 +261,9 @@ final class MemberChangesTest {
         try (TestGroup group =
                 TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             submitMuch(group);
-            group.isolateWithFirstEntries("n4");
+            group.partition().isolateWithFirstEntries("n4");
             CompletableFuture<Void> added = beginToAdd(group, "n4");
-            group.leaveUnsure("n4");
+            group.partition().leaveUnsure("n4");
             group.stop("n4");
             group.heal("n4");
             group.joinAgain("n4");
@@ -279,7 +279,7 @@ final class MemberChangesTest {
                         .hasMessageContaining("it has not reported its progress yet");
             } while (System.nanoTime() < end);
 
-            group.welcome("n4");
+            group.partition().welcome("n4");
             group.promote("n4");
         }
     }
@@ -404,7 +404,7 @@ final class MemberChangesTest {
     void aGroupWithANodeOfAnEarlierVersionStaysAsItIs() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain").start()) {
             String earlier = group.othersThan(group.awaitLeader()).get(0);
-            group.makeEarlier(earlier);
+            group.partition().makeEarlier(earlier);
             group.join("n4", "plain");
 
             assertThatThrownBy(() -> group.change(MemberAction.ADD_MEMBER, "n4"))

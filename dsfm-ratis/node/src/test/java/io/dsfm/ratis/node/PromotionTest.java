@@ -27,7 +27,7 @@ final class PromotionTest {
             group.join("n4", "plain");
             group.change(MemberAction.ADD_MEMBER, "n4");
             RaftServer.Division division = group.node("n4").parts().log.division();
-            group.surroundAppends("n4", append -> {
+            group.partition().surroundAppends("n4", append -> {
                 synchronized (division) {
                     TestGroup.eventually(
                             "its timer waits", () -> !division.getInfo().isListener() || isTimerHeldUp(division));

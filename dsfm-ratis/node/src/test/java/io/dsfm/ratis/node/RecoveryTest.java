@@ -120,14 +120,14 @@ final class RecoveryTest {
         group.stop(victim);
         FileTree.delete(directory.resolve(victim));
         submitAndPurge();
-        group.loseAnswerToSnapshot();
+        group.partition().loseAnswerToSnapshot();
 
         group.start(victim);
-        TestGroup.eventually("an answer is lost", group::hasLostAnswerToSnapshot);
+        TestGroup.eventually("an answer is lost", group.partition()::hasLostAnswerToSnapshot);
         submit(100, 10);
 
         assertThat(group.digestsAt(700)).containsOnly(group.digestsAt(700).get(0));
-        assertThat(group.installed()).as("the next answer").startsWith(InstallSnapshotResult.SUCCESS);
+        assertThat(group.partition().installed()).as("the next answer").startsWith(InstallSnapshotResult.SUCCESS);
     }
 
     @Test

@@ -171,7 +171,8 @@ final class RestoringNodeTest {
         }
 
         group.heal();
-        eventually("a snapshot is installed", () -> !group.installed().isEmpty());
+        eventually(
+                "a snapshot is installed", () -> !group.partition().installed().isEmpty());
         mayRestore.countDown();
 
         assertThat(node.awaitRestored()).isTrue();

@@ -43,7 +43,7 @@ final class SnapshotMembersTest {
             group.join("n3", "plain");
             group.change(MemberAction.ADD_MEMBER, "n3");
 
-            InstallSnapshotRequestProto chunk = group.lastChunk();
+            InstallSnapshotRequestProto chunk = group.partition().lastChunk();
             assertThat(chunk.getLastRaftConfigurationLogEntryProto().getIndex())
                     .as("the first append after the snapshot would discard a newer configuration")
                     .isLessThanOrEqualTo(chunk.getSnapshotChunk().getTermIndex().getIndex());
@@ -52,14 +52,14 @@ final class SnapshotMembersTest {
             TestGroup.eventually(
                     "n3 knows that it votes", () -> group.voters("n3").contains("n3"));
             long promoted = configurationIndex(group);
-            assertThat(group.resendLastChunk("late"))
+            assertThat(group.partition().resendLastChunk("late"))
                     .isIn(InstallSnapshotResult.ALREADY_INSTALLED, InstallSnapshotResult.NOT_LEADER);
             assertThat(configurationIndex(group)).isGreaterThanOrEqualTo(promoted);
 
             changeLeader(group);
             client.submit("two".getBytes(StandardCharsets.UTF_8)).get(30, TimeUnit.SECONDS);
             group.digestsAt(2);
-            assertThat(group.resendLastChunk("deposed")).isEqualTo(InstallSnapshotResult.NOT_LEADER);
+            assertThat(group.partition().resendLastChunk("deposed")).isEqualTo(InstallSnapshotResult.NOT_LEADER);
             assertThat(configurationIndex(group)).isGreaterThanOrEqualTo(promoted);
         }
     }

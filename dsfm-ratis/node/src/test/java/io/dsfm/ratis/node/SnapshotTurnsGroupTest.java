@@ -125,10 +125,10 @@ final class SnapshotTurnsGroupTest {
         String writer = group.othersThan(leader).get(0);
         CompletableFuture<Taken> taking = take(writer);
         awaitWriter();
-        group.withhold(leader, group.othersThan(leader).get(1));
+        group.partition().withhold(leader, group.othersThan(leader).get(1));
         submit(20);
 
-        group.die(leader);
+        group.partition().die(leader);
         assertThat(group.awaitLeaderOtherThan(leader)).isEqualTo(writer);
         submit(20);
 

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
@@ -12,12 +11,10 @@ import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.config.NodeConfig.Role;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.node.log.RatisSettings;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
@@ -32,7 +29,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -49,8 +45,6 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,10 +57,8 @@ final class TestGroup implements AutoCloseable {
 
     private final Path directory;
     private String name = "test";
-    private final List<Member> members = new ArrayList<>();
-    private final Map<String, List<String>> variants = new LinkedHashMap<>();
+    private final TestMembers members;
     private final Map<String, DsfmNode> nodes = new ConcurrentSkipListMap<>();
-    private final Map<String, LinkProxy> proxies = new LinkedHashMap<>();
     private Timeouts timeouts = Elections.STEADY;
     private final Elections elections = new Elections(this::reachable);
     private Limits limits = Limits.DEFAULT;
@@ -83,12 +75,7 @@ final class TestGroup implements AutoCloseable {
 
     TestGroup(Path directory, String... variantsOfNodes) {
         this.directory = directory;
-        List<Integer> ports = TestPorts.find(2 * variantsOfNodes.length);
-        for (int i = 0; i < variantsOfNodes.length; i++) {
-            String node = "n" + (i + 1);
-            members.add(new Member(node, local(ports.get(2 * i)), local(ports.get(2 * i + 1))));
-            variants.put(node, List.of(variantsOfNodes[i].split("\\+")));
-        }
+        members = new TestMembers(variantsOfNodes);
         partition.refusePreVotesAt(node -> reachable().stream()
                 .anyMatch(one -> one.log.isLeader() && !one.config.node().equals(node)));
         if (variantsOfNodes.length == 1) {
@@ -134,19 +121,13 @@ final class TestGroup implements AutoCloseable {
 
     /** Each node has a port for browsers and monitoring too. */
     TestGroup withHttp() {
-        List<Integer> ports = TestPorts.find(members.size());
-        members.replaceAll(member ->
-                new Member(member.node(), member.raftAddress(), member.clientAddress(), local(ports.remove(0))));
+        members.addHttpPorts();
         return this;
     }
 
     /** Where browsers reach a node. */
     URI http(String node) {
         return URI.create("http://" + config(node).self().httpAddress());
-    }
-
-    private static HostPort local(int port) {
-        return new HostPort("127.0.0.1", port);
     }
 
     TestGroup with(Snapshots policy) {
@@ -156,27 +137,13 @@ final class TestGroup implements AutoCloseable {
 
     /** The nodes reach each other through proxies from now on, whose connections {@link #breakLinks} breaks. */
     TestGroup throughProxies() throws IOException {
-        for (Member member : members) {
-            proxies.put(member.node(), new LinkProxy(member.raftAddress().port()));
-        }
+        members.startProxies();
         return this;
     }
 
     /** Breaks every connection between nodes; they can be made again. Gives how many there were, each counted twice. */
     int breakLinks() {
-        return proxies.values().stream().mapToInt(LinkProxy::breakAll).sum();
-    }
-
-    private List<Member> membersAsSeenBy(String node) {
-        return members.stream()
-                .map(member -> member.node().equals(node) || proxies.isEmpty()
-                        ? member
-                        : new Member(
-                                member.node(),
-                                new HostPort(
-                                        "127.0.0.1", proxies.get(member.node()).port()),
-                                member.clientAddress()))
-                .toList();
+        return members.breakLinks();
     }
 
     TestGroup with(StateMachineCatalog providers) {
@@ -222,9 +189,9 @@ final class TestGroup implements AutoCloseable {
                         name,
                         node,
                         directory.resolve(node),
-                        membersAsSeenBy(node),
+                        members.asSeenBy(node),
                         LedgerMachine.APPLICATION,
-                        variants.get(node),
+                        members.variants(node),
                         release,
                         arbiter,
                         timeouts,
@@ -248,7 +215,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     TestGroup start() throws Exception {
-        startAllOf(members.stream().map(Member::node).toArray(String[]::new));
+        startAllOf(members.ids().toArray(String[]::new));
         return this;
     }
 
@@ -264,7 +231,7 @@ final class TestGroup implements AutoCloseable {
                         catalog,
                         partition.around(
                                 node,
-                                Surroundings.ofSockets(config, MembersDigest.of(members))
+                                Surroundings.ofSockets(config, MembersDigest.of(members.all()))
                                         .network())));
     }
 
@@ -283,7 +250,7 @@ final class TestGroup implements AutoCloseable {
     /** Starts a node with other state machines, without waiting for it to restore its state. */
     DsfmNode launch(String node, StateMachineCatalog catalog) throws Exception {
         NodeConfig config = config(node);
-        Surroundings surroundings = Surroundings.ofSockets(config, MembersDigest.of(members));
+        Surroundings surroundings = Surroundings.ofSockets(config, MembersDigest.of(members.all()));
         return add(
                 node,
                 () -> DsfmNode.launch(
@@ -292,26 +259,18 @@ final class TestGroup implements AutoCloseable {
 
     /** Starts a new node, which waits until the group adds it. */
     DsfmNode join(String node, String variant) throws Exception {
-        List<Integer> ports = TestPorts.find(2);
-        members.add(new Member(node, local(ports.get(0)), local(ports.get(1))));
-        variants.put(node, List.of(variant));
+        members.add(node, variant);
         return joinAgain(node);
     }
 
     /** A node listens for the others at another port when it is started again. */
     HostPort move(String node) {
-        HostPort address = local(TestPorts.find(1).get(0));
-        members.replaceAll(member -> member.node().equals(node)
-                ? new Member(node, address, member.clientAddress(), member.httpAddress(), member.role())
-                : member);
-        return address;
+        return members.move(node);
     }
 
     /** The node has no vote for good, by the configurations of all. */
     TestGroup observedBy(String node) {
-        members.replaceAll(member -> member.node().equals(node)
-                ? new Member(node, member.raftAddress(), member.clientAddress(), member.httpAddress(), Role.OBSERVER)
-                : member);
+        members.makeObserver(node);
         return this;
     }
 
@@ -327,10 +286,7 @@ final class TestGroup implements AutoCloseable {
 
     /** Has whoever leads change the members; fails as a client's request does. */
     void change(MemberAction action, String node) throws Exception {
-        Member member = members.stream()
-                .filter(one -> one.node().equals(node))
-                .findFirst()
-                .orElseThrow();
+        Member member = members.get(node);
         change(MemberRequest.newBuilder()
                 .setAction(action)
                 .setNode(node)
@@ -414,69 +370,14 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
-    /** No entries of this leader reach the node from now on, though all else does. */
-    void withhold(String leader, String node) {
-        partition.withhold(leader, node);
-    }
-
-    /** For the others this node's process is killed; it is closed with the group. */
-    void die(String node) {
-        partition.die(node);
+    /** Injects faults between the nodes. The most common ones have shorthands here. */
+    Partition partition() {
+        return partition;
     }
 
     /** What passes between this node and the others is lost from now on. */
     void isolate(String node) {
         partition.isolate(node);
-    }
-
-    /** This node is cut off from the others as soon as a leader has sent it the first entries of the log. */
-    void isolateWithFirstEntries(String node) {
-        partition.isolateWithFirstEntries(node);
-    }
-
-    void surroundAppends(String node, Partition.Around around) {
-        partition.surroundAppends(node, around);
-    }
-
-    /** No leader says to this node that it is a member, until {@link #welcome}. */
-    void leaveUnsure(String node) {
-        partition.leaveUnsure(node);
-    }
-
-    void welcome(String node) {
-        partition.welcome(node);
-    }
-
-    /** This node is taken for one of a version that knows neither changes of members nor idempotency keys. */
-    void makeEarlier(String node) {
-        partition.makeEarlier(node);
-    }
-
-    /** The answer to the next last piece of a snapshot is lost with its link. */
-    void loseAnswerToSnapshot() {
-        partition.loseAnswerToSnapshot();
-    }
-
-    /** What was answered to the last pieces of snapshots, but for answers that were lost. */
-    List<InstallSnapshotResult> installed() {
-        return partition.installed();
-    }
-
-    InstallSnapshotRequestProto lastChunk() throws IOException {
-        return partition.lastChunk();
-    }
-
-    InstallSnapshotResult resendLastChunk(String transferId) throws IOException {
-        return partition.resendLastChunk(transferId);
-    }
-
-    boolean hasLostAnswerToSnapshot() {
-        return partition.hasLostAnswerToSnapshot();
-    }
-
-    /** Sending such a message fails at this node from now on as if a class of the program were missing. */
-    void plantError(String node, PeerMessage message) {
-        partition.plantError(node, message);
     }
 
     /** What passes between this node and those that are not cut off themselves arrives again. */
@@ -540,10 +441,7 @@ final class TestGroup implements AutoCloseable {
 
     /** A client that knows of this node only. */
     GroupClient clientOf(String node) {
-        List<HostPort> address = members.stream()
-                .filter(member -> member.node().equals(node))
-                .map(Member::clientAddress)
-                .toList();
+        List<HostPort> address = List.of(members.get(node).clientAddress());
         return GroupClient.connect(new ClientOptions(address, name, nextClientId++, 1_024, PATIENCE));
     }
 
@@ -566,16 +464,13 @@ final class TestGroup implements AutoCloseable {
 
     /** One whose requests may take longer. */
     GroupClient client(long clientId, Duration deadline) {
-        List<HostPort> addresses = members.stream().map(Member::clientAddress).toList();
+        List<HostPort> addresses =
+                members.all().stream().map(Member::clientAddress).toList();
         return GroupClient.connect(new ClientOptions(addresses, name, clientId, 1_024, deadline));
     }
 
     Status status(String node) {
-        HostPort address = members.stream()
-                .filter(member -> member.node().equals(node))
-                .findFirst()
-                .orElseThrow()
-                .clientAddress();
+        HostPort address = members.get(node).clientAddress();
         try (NodeClient client = NodeClient.connect(address, name, clientTls(node), PATIENCE)) {
             return client.status().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
@@ -607,10 +502,7 @@ final class TestGroup implements AutoCloseable {
 
     /** The ids of all nodes but this one. */
     List<String> othersThan(String node) {
-        return members.stream()
-                .map(Member::node)
-                .filter(other -> !other.equals(node))
-                .toList();
+        return members.ids().stream().filter(other -> !other.equals(node)).toList();
     }
 
     /** Waits until every instance of every running node has executed up to {@code sequence}, and gives their digests. */
@@ -657,7 +549,7 @@ final class TestGroup implements AutoCloseable {
         } finally {
             byRole.get(true).forEach(DsfmNode::close);
             nodes.clear();
-            proxies.values().forEach(LinkProxy::close);
+            members.close();
         }
     }
 
