@@ -2,9 +2,9 @@ package io.dsfm.ratis.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.node.log.LogWorkerThread;
 import io.dsfm.ratis.peer.AppendGate;
 import io.dsfm.ratis.peer.ElectionGuard;
-import io.dsfm.ratis.peer.FlushHook;
 import io.dsfm.ratis.peer.LeaderLease;
 import io.dsfm.ratis.peer.MemoryNetwork;
 import io.dsfm.ratis.peer.PeerListener;
@@ -13,7 +13,6 @@ import io.dsfm.ratis.peer.ReplicationDelay;
 import io.dsfm.ratis.peer.Stub;
 import io.dsfm.ratis.peer.TestWiring;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -36,12 +35,14 @@ import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the hook against real Ratis servers, since a new version of Ratis could silently stop calling it. */
+/**
+ * Checks that {@link GroupStateMachine} arms the hook and that Ratis calls it. The servers are real, since a new version
+ * of Ratis could silently stop calling it.
+ */
 @Tag("slow")
 @Timeout(120)
-final class FlushHookTest {
+final class FlushHookTest extends ExecutionFixture {
 
     private static final TimeDuration NEVER = TimeDuration.valueOf(1, TimeUnit.HOURS);
     /** The first entry after the leader's configuration entry. */
@@ -55,12 +56,11 @@ final class FlushHookTest {
     private final CompletableFuture<Long> durable = new CompletableFuture<>();
 
     @Test
-    void theLeadersOwnFsyncTriggersTheEarlyCommit(@TempDir Path directory) throws Exception {
+    void theLeadersOwnFsyncTriggersTheEarlyCommit() throws Exception {
         RatisTimers.install();
         CompletableFuture<Void> leadersDisk = new CompletableFuture<>();
-        try (RaftServer follower = start("n2", directory, NEVER, CompletableFuture.completedFuture(null));
-                RaftServer leader =
-                        start("n1", directory, TimeDuration.valueOf(100, TimeUnit.MILLISECONDS), leadersDisk)) {
+        try (RaftServer follower = start("n2", NEVER, CompletableFuture.completedFuture(null));
+                RaftServer leader = start("n1", TimeDuration.valueOf(100, TimeUnit.MILLISECONDS), leadersDisk)) {
             DivisionInfo info = leader.getDivision(group.getGroupId()).getInfo();
             try {
                 while (!info.isLeaderReady()) {
@@ -88,8 +88,7 @@ final class FlushHookTest {
     }
 
     /** Starts a server that campaigns only once, and whose fsync of {@link #INDEX} waits for {@code disk}. */
-    private RaftServer start(String node, Path directory, TimeDuration firstElection, CompletableFuture<Void> disk)
-            throws IOException {
+    private RaftServer start(String node, TimeDuration firstElection, CompletableFuture<Void> disk) throws IOException {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, new PeerRpcType());
         RaftServerConfigKeys.setStorageDir(
@@ -108,6 +107,9 @@ final class FlushHookTest {
                         "onEntriesOffered", args -> null,
                         "onEntriesFrom", args -> null,
                         "onDurable", args -> durable.complete((Long) args[1])));
+        // Only its flush is used, which needs no snapshots, members or listener.
+        GroupStateMachine machine = new GroupStateMachine(
+                execution, null, null, null, null, null, new LogWorkerThread(), (what, cause) -> failures.add(what));
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(node))
                 .setGroup(group)
@@ -119,25 +121,28 @@ final class FlushHookTest {
                         listener,
                         ReplicationDelay.NONE,
                         new AppendGate().open())))
-                .setStateMachine(new SlowDisk(disk))
+                .setStateMachine(new SlowDisk(machine.data(), disk))
                 .setOption(RaftStorage.StartupOption.FORMAT)
                 .build();
+        machine.getServer().complete(server);
         server.start();
         return server;
     }
 
     private static final class SlowDisk extends BaseStateMachine {
 
+        private final DataApi data;
         private final CompletableFuture<Void> disk;
 
-        SlowDisk(CompletableFuture<Void> disk) {
+        SlowDisk(DataApi data, CompletableFuture<Void> disk) {
+            this.data = data;
             this.disk = disk;
         }
 
         @Override
         public CompletableFuture<Void> flush(long writtenIndex) {
-            FlushHook.onFlushing(getServer().join());
-            return writtenIndex < INDEX ? CompletableFuture.completedFuture(null) : disk;
+            CompletableFuture<Void> flushed = data.flush(writtenIndex);
+            return writtenIndex < INDEX ? flushed : CompletableFuture.allOf(flushed, disk);
         }
     }
 }
