@@ -223,11 +223,7 @@ final class NodeLink {
 
     /** Delivers a batch of outcomes straight from the receive buffer. All other frames reach {@link FrameAdapter}. */
     private boolean tryReadOutcomes(ByteBuf in, int offset, int length) {
-        if (!isOpen() || length == 0 || !OutcomeReader.startsBatch(in.getByte(offset))) {
-            return false;
-        }
-        OutcomeReader outcomes =
-                OutcomeReader.tryRead(in.nioBuffer(offset, length).slice());
+        OutcomeReader outcomes = isOpen() ? OutcomeReader.tryRead(in, offset, length) : null;
         if (outcomes == null) {
             return false;
         }

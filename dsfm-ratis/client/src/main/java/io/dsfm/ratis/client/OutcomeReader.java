@@ -12,7 +12,9 @@ import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeBatch;
 import io.dsfm.ratis.proto.OutcomeKind;
 import io.dsfm.ratis.proto.Settlement;
-import java.nio.ByteBuffer;
+import io.dsfm.ratis.wire.FieldReader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ final class OutcomeReader {
     private static final int EVENT_TYPE = (EventMessage.TYPE_FIELD_NUMBER << 3) | WIRETYPE_VARINT;
     private static final int EVENT_PAYLOAD = (EventMessage.PAYLOAD_FIELD_NUMBER << 3) | WIRETYPE_LENGTH_DELIMITED;
 
-    private final FieldReader fields;
+    private final FieldReader fields = new FieldReader();
     private final int batchEnd;
 
     private int outcomeStart;
@@ -65,26 +67,23 @@ final class OutcomeReader {
     private int payloadStart;
     private int payloadEnd;
 
-    private OutcomeReader(ByteBuffer bytes) {
-        fields = new FieldReader(bytes);
-        batchEnd = bytes.limit();
-    }
-
-    /** Whether a {@link NodeFrame} that starts with this byte is worth passing to {@link #tryRead}. */
-    static boolean startsBatch(byte first) {
-        return first == BATCH;
+    private OutcomeReader(ByteBuf bytes, int offset, int length) {
+        fields.wrap(bytes, offset);
+        batchEnd = offset + length;
     }
 
     /**
      * Reads a {@link NodeFrame} in place. The whole frame is checked first, so that no part of a malformed frame takes
      * effect.
      *
-     * @param frame holds the message from index 0 to its limit
      * @return null if the frame must go to the generated parser: it is not just one batch of outcomes, or its encoding
      *     is unusual or malformed
      */
-    static @Nullable OutcomeReader tryRead(ByteBuffer frame) {
-        OutcomeReader reader = new OutcomeReader(frame);
+    static @Nullable OutcomeReader tryRead(ByteBuf frame, int offset, int length) {
+        if (length == 0 || frame.getByte(offset) != BATCH) {
+            return null;
+        }
+        OutcomeReader reader = new OutcomeReader(frame, offset, length);
         try {
             return reader.check() ? reader : null;
         } catch (FieldReader.UnusualEncoding e) {
@@ -97,7 +96,8 @@ final class OutcomeReader {
         try {
             OutcomeBatch known =
                     DiscardUnknownFieldsParser.wrap(OutcomeBatch.parser()).parseFrom(batch.toByteString());
-            return new OutcomeReader(ByteBuffer.wrap(known.toByteArray()));
+            byte[] bytes = known.toByteArray();
+            return new OutcomeReader(Unpooled.wrappedBuffer(bytes), 0, bytes.length);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("cannot parse a batch of outcomes again", e);
         }

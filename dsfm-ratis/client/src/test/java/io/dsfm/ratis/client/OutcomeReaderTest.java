@@ -11,8 +11,9 @@ import io.dsfm.ratis.proto.EventMessage;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeBatch;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -108,8 +109,10 @@ class OutcomeReaderTest {
         assertThat(values(OutcomeReader.of(parsed.getOutcomes()))).isNotEmpty().isEqualTo(values(parsed));
     }
 
+    /** The frame starts inside its buffer and ends with it, so that reading beyond it throws. */
     private static @Nullable OutcomeReader tryRead(byte[] frame) {
-        return OutcomeReader.tryRead(ByteBuffer.wrap(frame));
+        ByteBuf in = Unpooled.wrappedBuffer(new byte[3 + frame.length]).setBytes(3, frame);
+        return OutcomeReader.tryRead(in, 3, frame.length);
     }
 
     private static @Nullable NodeFrame tryParse(byte[] frame) {

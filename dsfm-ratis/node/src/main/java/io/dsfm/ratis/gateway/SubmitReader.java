@@ -8,6 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
+import io.dsfm.ratis.wire.FieldReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -34,13 +35,11 @@ public final class SubmitReader {
     private static final int KEY = Submit.IDEMPOTENCY_KEY_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final int KEY_OWNER = Submit.KEY_OWNER_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
 
+    private final FieldReader fields = new FieldReader();
     private ByteBuf in = Unpooled.EMPTY_BUFFER;
-    private int position;
     private int end;
     /** Where the current request starts, including its tag and length. */
     private int start;
-    /** Set at an unexpected tag, or a value that does not fit into its message. */
-    private boolean isUnreadable;
     /** Set at text that is not ASCII, and that therefore may not be valid UTF-8. */
     private boolean hasUncheckedText;
 
@@ -74,9 +73,8 @@ public final class SubmitReader {
     /** Moves to before the first request of a batch that is known to be readable. */
     void wrap(ByteBuf batch, int offset, int length) {
         in = batch;
-        position = offset;
+        fields.wrap(batch, offset);
         end = offset + length;
-        isUnreadable = false;
         hasUncheckedText = false;
     }
 
@@ -86,36 +84,39 @@ public final class SubmitReader {
      */
     boolean tryWrapFrame(ByteBuf frame, int offset, int length) {
         wrap(frame, offset, length);
-        if (length == 0 || in.getByte(position++) != SUBMIT) {
+        if (length == 0 || in.getByte(offset) != SUBMIT) {
             return false;
         }
-        int batchBytes = readLength(end);
-        int first = position;
-        isUnreadable |= first + batchBytes != end;
-        while (position < end && !isUnreadable) {
-            readRequest();
+        fields.seek(offset + 1);
+        try {
+            if (fields.contentEnd(end) != end) {
+                return false;
+            }
+            int first = fields.position();
+            while (next()) {
+                // reading a request checks it
+            }
+            fields.seek(first);
+            return !hasUncheckedText;
+        } catch (FieldReader.UnusualEncoding e) {
+            return false;
         }
-        position = first;
-        return !isUnreadable && !hasUncheckedText;
     }
 
     /** Moves to the next request, or returns false at the end of the batch. */
     public boolean next() {
-        if (position == end) {
+        if (fields.position() == end) {
             return false;
         }
-        readRequest();
-        if (isUnreadable) {
-            throw new IllegalStateException("unreadable request in a checked batch: offset=" + start);
+        start = fields.position();
+        if (fields.tag(end) != REQUESTS) {
+            throw new FieldReader.UnusualEncoding(start);
         }
+        readRequest(fields.contentEnd(end));
         return true;
     }
 
-    private void readRequest() {
-        start = position;
-        isUnreadable |= in.getByte(position++) != REQUESTS;
-        int length = readLength(end);
-        int limit = position + length;
+    private void readRequest(int limit) {
         clientId = 0;
         sessionId = 0;
         requestNumber = 0;
@@ -125,19 +126,18 @@ public final class SubmitReader {
         release = 0;
         keyBytes = 0;
         keyOwnerBytes = 0;
-        while (position < limit && !isUnreadable) {
-            switch (in.getByte(position++)) {
-                case CLIENT_ID -> clientId = readVarint(limit);
-                case SESSION_ID -> sessionId = readVarint(limit);
-                case REQUEST_NUMBER -> requestNumber = readVarint(limit);
-                case ACKNOWLEDGED_THROUGH -> acknowledgedThrough = readVarint(limit);
+        while (fields.position() < limit) {
+            switch (fields.tag(limit)) {
+                case CLIENT_ID -> clientId = fields.varint(limit);
+                case SESSION_ID -> sessionId = fields.varint(limit);
+                case REQUEST_NUMBER -> requestNumber = fields.varint(limit);
+                case ACKNOWLEDGED_THROUGH -> acknowledgedThrough = fields.varint(limit);
                 case INPUT -> {
                     inputBytes = readLength(limit);
-                    inputOffset = position;
-                    position += inputBytes;
+                    inputOffset = skipBytes(inputBytes);
                 }
-                case SKIP -> skip = readVarint(limit) != 0;
-                case RELEASE -> release = (int) readVarint(limit);
+                case SKIP -> skip = fields.varint(limit) != 0;
+                case RELEASE -> release = (int) fields.varint(limit);
                 case KEY -> {
                     keyBytes = readLength(limit);
                     keyOffset = skipText(keyBytes);
@@ -146,40 +146,28 @@ public final class SubmitReader {
                     keyOwnerBytes = readLength(limit);
                     keyOwnerOffset = skipText(keyOwnerBytes);
                 }
-                default -> isUnreadable = true;
+                default -> throw new FieldReader.UnusualEncoding(fields.position());
             }
         }
-    }
-
-    private long readVarint(int limit) {
-        long value = 0;
-        for (int shift = 0; shift < Long.SIZE && position < limit; shift += 7) {
-            byte next = in.getByte(position++);
-            value |= (next & 0x7fL) << shift;
-            if (next >= 0) {
-                isUnreadable |= shift == Long.SIZE - 1 && next > 1; // more than 64 bits
-                return value;
-            }
-        }
-        isUnreadable = true;
-        return 0;
     }
 
     /** Reads the length of a value that must end at or before {@code limit}. */
     private int readLength(int limit) {
-        long length = readVarint(limit);
-        if (length < 0 || length > limit - position) {
-            isUnreadable = true;
-            return 0;
-        }
-        return (int) length;
+        int valueEnd = fields.contentEnd(limit);
+        return valueEnd - fields.position();
+    }
+
+    /** Returns where the skipped bytes start. */
+    private int skipBytes(int length) {
+        int offset = fields.position();
+        fields.seek(offset + length);
+        return offset;
     }
 
     /** Returns where the skipped text starts. */
     private int skipText(int length) {
-        int offset = position;
+        int offset = skipBytes(length);
         hasUncheckedText |= length > 0 && !ByteBufUtil.isText(in, offset, length, US_ASCII);
-        position += length;
         return offset;
     }
 
@@ -190,7 +178,7 @@ public final class SubmitReader {
 
     /** Appends the current request to another encoded batch. */
     void copyTo(ByteBuf batch) {
-        batch.writeBytes(in, start, position - start);
+        batch.writeBytes(in, start, fields.position() - start);
     }
 
     public long clientId() {

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.client;
+package io.dsfm.ratis.wire;
 
 import static com.google.protobuf.WireFormat.WIRETYPE_FIXED32;
 import static com.google.protobuf.WireFormat.WIRETYPE_FIXED64;
@@ -6,58 +6,66 @@ import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
 import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
 
 import com.google.protobuf.WireFormat;
-import java.nio.ByteBuffer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 
 /**
- * Reads Protobuf fields in place. Protobuf's own reader would copy a direct buffer first.
+ * Reads Protobuf fields in place. Protobuf's own reader would copy a direct buffer first. Internal: the client and the
+ * gateway share this class, and it may change in any version.
  *
  * <p>Each method takes {@code end}, the exclusive end of the enclosing message, and never reads beyond it.
  *
- * <p>Threading: single-threaded.
+ * <p>Threading: single-threaded. The reader borrows its buffer and never modifies it.
  *
  * <p>Failure: {@link UnusualEncoding}.
  */
-final class FieldReader {
+public final class FieldReader {
 
     /** The bytes are malformed, or use a rare encoding such as a group. The generated parser can tell which. */
-    static final class UnusualEncoding extends RuntimeException {
+    public static final class UnusualEncoding extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private UnusualEncoding(int position) {
-            super("unusual Protobuf encoding: position=" + position);
+        /** Records no stack trace, because every frame of a newer peer may cause one. */
+        public UnusualEncoding(int position) {
+            super("unusual Protobuf encoding: position=" + position, null, false, false);
         }
     }
 
     private static final int INT_VARINT_BYTES_MAX = 5;
     private static final byte[] EMPTY = {};
 
-    private final ByteBuffer bytes;
+    private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
     private int position;
 
-    FieldReader(ByteBuffer bytes) {
-        this.bytes = bytes;
+    /** Creates a reader without a buffer. */
+    public FieldReader() {}
+
+    /** Continues at an index of another buffer. */
+    public void wrap(ByteBuf buffer, int index) {
+        bytes = buffer;
+        position = index;
     }
 
-    int position() {
+    public int position() {
         return position;
     }
 
-    void seek(int newPosition) {
+    public void seek(int newPosition) {
         position = newPosition;
     }
 
     /** Reads a tag: the field number, followed by three bits for the wire type. */
-    int tag(int end) {
+    public int tag(int end) {
         int tag = naturalNumber(end);
         require(WireFormat.getTagFieldNumber(tag) != 0);
         return tag;
     }
 
-    static boolean isVarint(int tag) {
+    public static boolean isVarint(int tag) {
         return WireFormat.getTagWireType(tag) == WIRETYPE_VARINT;
     }
 
-    long varint(int end) {
+    public long varint(int end) {
         long value = 0;
         for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
             byte next = nextByte(end);
@@ -71,12 +79,12 @@ final class FieldReader {
     }
 
     /** Reads the length of a nested message or of a bytes field, and returns where its content ends. */
-    int contentEnd(int end) {
+    public int contentEnd(int end) {
         return endOf(naturalNumber(end), end);
     }
 
     /** Skips the value that follows a tag. */
-    void skip(int tag, int end) {
+    public void skip(int tag, int end) {
         switch (WireFormat.getTagWireType(tag)) {
             case WIRETYPE_VARINT -> varint(end);
             case WIRETYPE_LENGTH_DELIMITED -> seek(contentEnd(end));
@@ -87,12 +95,12 @@ final class FieldReader {
     }
 
     /** Copies a range without moving the position. */
-    byte[] copy(int start, int end) {
+    public byte[] copy(int start, int end) {
         if (start == end) {
             return EMPTY;
         }
         byte[] copy = new byte[end - start];
-        bytes.get(start, copy);
+        bytes.getBytes(start, copy);
         return copy;
     }
 
@@ -110,7 +118,7 @@ final class FieldReader {
 
     private byte nextByte(int end) {
         require(position < end);
-        return bytes.get(position++);
+        return bytes.getByte(position++);
     }
 
     private void require(boolean isUsual) {
