@@ -64,7 +64,8 @@ final class PermissionCommandsIT {
                             """.formatted(node, node) + PERMISSIONS);
             group.start("n1");
             group.start("n2");
-            CommandRun submitted = run("a.feeders.example.org", "submit", "--hex", "6869");
+            // The group's first client id gets its owner although n3 is absent.
+            CommandRun submitted = run("a.feeders.example.org", "submit", "--hex", "--client-id", "7", "6869");
             assertThat(submitted.exitCode()).as(submitted.err()).isZero();
 
             // with its warm-up, in which it talks to itself by the same rules
@@ -76,10 +77,6 @@ final class PermissionCommandsIT {
                 warmed.waitFor(50, TimeUnit.MILLISECONDS);
             }
             assertThat(processes.errors(warmed)).contains("warmed up").doesNotContain(" WARN ", "node=warm-up-");
-
-            // Not the first request: a new group records owners only once it knows its id or all of its members.
-            CommandRun owned = run("a.feeders.example.org", "submit", "--hex", "--client-id", "7", "6869");
-            assertThat(owned.exitCode()).as(owned.err()).isZero();
 
             assertRefused("query", "query", "--hex", "00");
             assertRefused("follow", "tail", "--hex", "--from", "first", "--count", "1");

@@ -17,6 +17,7 @@ final class LogCompatibility {
     private final Supplier<List<String>> others;
     private final Predicate<String> isIntroduced;
     private final BooleanSupplier hasOwners;
+    private final BooleanSupplier awaitsGroupId;
 
     /**
      * Creates the check.
@@ -25,16 +26,19 @@ final class LogCompatibility {
      * @param others the other members
      * @param isIntroduced whether a node is known to run a later version
      * @param hasOwners whether the log already records the senders of inputs
+     * @param awaitsGroupId whether the group is new, and its first entry with inputs is not applied yet
      */
     LogCompatibility(
             BooleanSupplier excludesLegacyNodes,
             Supplier<List<String>> others,
             Predicate<String> isIntroduced,
-            BooleanSupplier hasOwners) {
+            BooleanSupplier hasOwners,
+            BooleanSupplier awaitsGroupId) {
         this.excludesLegacyNodes = excludesLegacyNodes;
         this.others = others;
         this.isIntroduced = isIntroduced;
         this.hasOwners = hasOwners;
+        this.awaitsGroupId = awaitsGroupId;
     }
 
     /** Whether all members can read an input that closes a session. */
@@ -45,5 +49,10 @@ final class LogCompatibility {
     /** Whether all members can read inputs that name the owner of their client id. */
     boolean supportsOwners() {
         return hasOwners.getAsBoolean() || supportsSessionClose();
+    }
+
+    /** Whether {@link #supportsOwners} is false but may be about to change, because a new group has no id yet. */
+    boolean isOwnerSupportPending() {
+        return awaitsGroupId.getAsBoolean() && !supportsOwners();
     }
 }

@@ -173,6 +173,14 @@ final class NodeBackend implements NodeService {
         if (!leadership.acceptsRequests()) {
             return refusal();
         }
+        if (!owners.of(sink.clientName()).isNone() && compatibility.isOwnerSupportPending()) {
+            // The client id would have no owner. The client retries, and the leader appends the first entry unprompted.
+            return Refusal.newBuilder()
+                    .setReason(RefusalReason.BUSY)
+                    .setDetail("the group is new, and its first entry is not committed yet")
+                    .setLeader(leader())
+                    .build();
+        }
         attach(request.getClientId(), sink);
         Input.OpenSession open = new Input.OpenSession(request.getClientId(), request.getCorrelationId(), sender(sink));
         if (!inputPath.offer(open, sink)) {

@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.http.HttpPort;
 import io.dsfm.ratis.live.LivePage;
@@ -161,7 +162,9 @@ final class NodePorts {
                 parts.join::excludesLegacyNodes,
                 parts::otherMembers,
                 parts.surroundings.network()::isIntroduced,
-                () -> parts.execution.mostAdvanced().progress().hasOwners());
+                () -> parts.execution.mostAdvanced().progress().hasOwners(),
+                // A node that has a snapshot never applies the first entry.
+                () -> parts.join.identity() == JoinState.NO_IDENTITY && parts.store.getLatestSnapshot() == null);
     }
 
     private int connections() {

@@ -26,9 +26,25 @@ final class LogCompatibilityTest {
                 () -> excludesLegacyNodes,
                 () -> List.of("n2", "n3"),
                 Set.of(introduced.split(" "))::contains,
-                () -> hasOwners);
+                () -> hasOwners,
+                () -> false);
 
         assertThat(readers.supportsSessionClose()).isEqualTo(closing);
         assertThat(readers.supportsOwners()).isEqualTo(owners);
+        assertThat(readers.isOwnerSupportPending()).as("the group has its id").isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'n2', true", "'n2 n3', false"})
+    void aNewGroupWaitsForItsIdOnlyIfAMemberIsUnknown(String introduced, boolean isPending) {
+        LogCompatibility readers = new LogCompatibility(
+                () -> false,
+                () -> List.of("n2", "n3"),
+                Set.of(introduced.split(" "))::contains,
+                () -> false,
+                () -> true);
+
+        assertThat(readers.isOwnerSupportPending()).isEqualTo(isPending);
+        assertThat(readers.supportsOwners()).isEqualTo(!isPending);
     }
 }
