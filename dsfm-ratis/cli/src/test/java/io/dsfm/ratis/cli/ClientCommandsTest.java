@@ -264,6 +264,33 @@ final class ClientCommandsTest {
     }
 
     @Test
+    void removesALeaderThatLosesAnElectionDuringItsTransfer() {
+        first.failTransfers("timed out");
+        first.duringTransfer(() -> group.lead(second));
+
+        CommandRun run = removeLeader();
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(group.voters).containsExactly("n2");
+    }
+
+    @Test
+    void keepsALeaderThatStillLeadsAfterAFailedTransfer() {
+        first.failTransfers("timed out");
+
+        CommandRun run = removeLeader();
+
+        assertThat(run.exitCode()).isEqualTo(1);
+        assertThat(run.err()).contains("could not transfer leadership", "timed out");
+        assertThat(group.voters).containsExactlyInAnyOrder("n1", "n2");
+    }
+
+    private CommandRun removeLeader() {
+        group.voters.addAll(List.of("n1", "n2"));
+        return CommandRun.of("member", "remove", "--nodes", first.hostPort() + "," + second.hostPort(), "n1");
+    }
+
+    @Test
     void transferWithoutALeaderSaysSo() {
         group.lead(null);
 

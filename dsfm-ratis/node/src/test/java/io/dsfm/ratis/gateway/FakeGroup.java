@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -30,6 +32,9 @@ public final class FakeGroup implements AutoCloseable {
     public static final int WINDOW = 4_096;
     public static final long SESSION_TIMEOUT_NANOS = 600_000_000;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** The voters that the nodes report in their status; none, unless a test adds them. */
+    public final Set<String> voters = ConcurrentHashMap.newKeySet();
 
     private final ExecutorService release = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "fake-release");

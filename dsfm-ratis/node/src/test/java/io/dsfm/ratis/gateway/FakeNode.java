@@ -7,6 +7,9 @@ import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Member;
+import io.dsfm.ratis.proto.MemberAction;
+import io.dsfm.ratis.proto.MemberRequest;
+import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.Refusal;
@@ -76,6 +79,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
     private volatile boolean claims;
     private volatile Map<String, HostPort> tunnels = Map.of();
     private volatile String transferFailure = "";
+    private volatile Runnable duringTransfer = () -> {};
     public final AtomicInteger subscriptions = new AtomicInteger();
     public final AtomicLong creditBytes = new AtomicLong();
     /** Connections that were closed with subscriptions open. */
@@ -312,7 +316,24 @@ public final class FakeNode implements NodeService, AutoCloseable {
                 .setNode(name)
                 .setApplication("counter")
                 .setRole(leads() ? "LEADER" : "FOLLOWER")
+                .addAllMembers(group.nodes().stream()
+                        .filter(node -> group.voters.contains(node.name))
+                        .map(node -> MemberStatus.newBuilder()
+                                .setNode(node.name)
+                                .setClientAddress(node.advertised)
+                                .setVotes(true)
+                                .build())
+                        .toList())
                 .build());
+    }
+
+    @Override
+    public CompletableFuture<Void> changeMember(MemberRequest request) {
+        if (!leads() || request.getAction() != MemberAction.REMOVE_MEMBER) {
+            return NodeService.super.changeMember(request);
+        }
+        group.voters.remove(request.getNode());
+        return CompletableFuture.completedFuture(null);
     }
 
     @Override
@@ -327,6 +348,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> transfer(String node) {
+        duringTransfer.run();
         return transferFailure.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.failedFuture(new RefusedException(Refusal.newBuilder()
@@ -338,6 +360,11 @@ public final class FakeNode implements NodeService, AutoCloseable {
     /** From now on, it cannot hand the leadership over, for this reason. */
     public void failTransfers(String reason) {
         transferFailure = reason;
+    }
+
+    /** Runs this action during each leadership transfer, before the node responds. */
+    public void duringTransfer(Runnable action) {
+        duringTransfer = action;
     }
 
     @Override
