@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Adds and removes members and observers of a group as its seed has it, some of them again, and kills nodes meanwhile, whatever they
  * are at, also the one that is being added. One that is killed comes
- * back a little later, now and then without its disk; now and then all are killed at once.
+ * back a little later, now and then without its disk; now and then all are killed simultaneously.
  *
  * <p>Threading: a thread of its own, and one more for each kill; any thread reads.
  */
@@ -29,7 +29,7 @@ final class RandomChanges {
 
     private static final int FEWEST = 3;
     private static final int MOST = 5;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final long POLL_MILLIS = 50;
     /** Longer than a node takes to note that it has all its data again. */
     private static final long BREATH_MILLIS = 300;
@@ -56,7 +56,7 @@ final class RandomChanges {
         this.told = told;
     }
 
-    /** @param outlivesAll whether the group's results outlive the crash of all nodes at once */
+    /** @param outlivesAll whether the group's results outlive a simultaneous crash of all nodes */
     static RandomChanges begin(LocalCluster cluster, int steps, boolean outlivesAll, long seed, Consumer<String> told) {
         RandomChanges begun = new RandomChanges(cluster, steps, outlivesAll, seed, told);
         begun.thread.start();
@@ -65,7 +65,7 @@ final class RandomChanges {
 
     private void run() {
         try {
-            cluster.awaitReady(PATIENCE);
+            cluster.awaitReady(TIMEOUT);
             for (int step = 0; step < steps; step++) {
                 if (random.nextInt(5) == 0 && outlivesAll) {
                     killAll();
@@ -138,7 +138,7 @@ final class RandomChanges {
 
     /** The one that is being added, as soon as it serves. */
     private NodeProcess awaitNewcomer(List<NodeProcess> before) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() - deadline < 0) {
             for (NodeProcess node : cluster.nodes()) {
                 if (!before.contains(node) && node.status().isPresent()) {
@@ -147,7 +147,7 @@ final class RandomChanges {
             }
             pause((int) POLL_MILLIS);
         }
-        throw new ClusterException("no new node serves in time: timeout=" + PATIENCE);
+        throw new ClusterException("no new node serves in time: timeout=" + TIMEOUT);
     }
 
     private void kill(
@@ -186,8 +186,8 @@ final class RandomChanges {
 
     /** Until all nodes have what had left when this began: else the next kill may be one too many. */
     private void awaitLevel() throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        long target = cluster.awaitLeader(PATIENCE)
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        long target = cluster.awaitLeader(TIMEOUT)
                 .status()
                 .map(Status::getReleasedSequence)
                 .orElse(0L);
@@ -201,7 +201,7 @@ final class RandomChanges {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             statuses = cluster.statuses();
         }
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         TimeUnit.MILLISECONDS.sleep(BREATH_MILLIS);
     }
 
@@ -224,7 +224,7 @@ final class RandomChanges {
         return isOver;
     }
 
-    /** Adds what is not as it is to be: each node that is left is a member, and nobody else, by the word of all. */
+    /** Adds what is not as it is to be: each node that is left is a member, and no other node, according to all of them. */
     void judge(Map<NodeProcess, Status> statuses, List<String> findings) {
         String failed = failure;
         if (failed != null) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class InstanceProcessIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** More than any order takes. */
     private static final Duration LOOPING = Duration.ofMillis(500);
 
@@ -44,12 +44,12 @@ final class InstanceProcessIT {
                 .withConfiguration(config -> config.withInstances(instances));
         try (LocalCluster cluster = LocalCluster.start(options);
                 GroupClient client = GroupClient.connect(
-                        new ClientOptions(cluster.clientAddresses(), options.group(), 1, 16, PATIENCE))) {
-            NodeProcess node = cluster.awaitLeader(PATIENCE);
+                        new ClientOptions(cluster.clientAddresses(), options.group(), 1, 16, TIMEOUT))) {
+            NodeProcess node = cluster.awaitLeader(TIMEOUT);
             List<ProcessHandle> processes = awaitProcesses(node, 2);
             assertThat(processes).hasSize(2).allMatch(ProcessHandle::isAlive);
             Duration before = processorTime(processes.get(1));
-            client.submit(InjectedFault.LOOPS.order()).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            client.submit(InjectedFault.LOOPS.order()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             while (processorTime(processes.get(1)).minus(before).compareTo(LOOPING) < 0) {
                 TimeUnit.MILLISECONDS.sleep(10);
             }
@@ -57,7 +57,7 @@ final class InstanceProcessIT {
             node.kill();
 
             for (ProcessHandle process : processes) {
-                process.onExit().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                process.onExit().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         }
     }

@@ -61,7 +61,7 @@ final class RollingUpgradeIT {
 
     private static final String GROUP = "rolling";
     private static final List<String> NODES = List.of("n1", "n2", "n3");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int WINDOW = 64;
     private static final long PAUSE_NANOS = 2_000_000; // the nodes need the processors too
 
@@ -129,13 +129,13 @@ final class RollingUpgradeIT {
     }
 
     private <T> T ask(String node, Function<NodeClient, CompletableFuture<T>> question) throws Exception {
-        try (NodeClient client = NodeClient.connect(address(node), GROUP, PATIENCE)) {
-            return question.apply(client).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        try (NodeClient client = NodeClient.connect(address(node), GROUP, TIMEOUT)) {
+            return question.apply(client).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
     }
 
     private void eventually(String what, BooleanSupplier holds) throws IOException {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!holds.getAsBoolean()) {
             if (System.nanoTime() - endNanos > 0) {
                 StringBuilder logs = new StringBuilder(what);
@@ -168,7 +168,7 @@ final class RollingUpgradeIT {
         String variants =
                 "[tree, {variant: tree, jar: '%s', name: next, role: shadow, process: none}]".formatted(nextRelease);
         start(node, nodeCommand(configuration(node, variants)));
-        eventually(node + " is level", () -> is(node, status -> status.getReleasedSequence() >= before));
+        eventually(node + " has caught up", () -> is(node, status -> status.getReleasedSequence() >= before));
     }
 
     private void lead(String node) throws Exception {
@@ -186,7 +186,7 @@ final class RollingUpgradeIT {
         try {
             ask(leader, client -> client.transfer(node));
         } catch (Exception e) {
-            // the other may not be level yet, and is asked again until it leads
+            // the other node may not have caught up yet, and is asked again until it leads
         }
         return false;
     }
@@ -222,10 +222,10 @@ final class RollingUpgradeIT {
         lead("n1");
         Activated change = ask("n1", client -> client.activate(FeeProvider.VERSION));
         long changed = answered.get();
-        eventually("it goes on", () -> answered.get() > changed + 200);
+        eventually("the load continues", () -> answered.get() > changed + 200);
         isEnough = true;
 
-        List<Result> results = load.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        List<Result> results = load.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         assertRight(inputs, results, change.getIndex());
         assertThat(results.get(results.size() - 1).index()).isGreaterThan(change.getIndex());
         assertThat(submittedByReleasedClient()).contains("accepted");
@@ -243,7 +243,7 @@ final class RollingUpgradeIT {
     private Result submitWithKey() {
         List<HostPort> addresses = NODES.stream().map(this::address).toList();
         try (GroupClient client = GroupClient.connect(
-                ClientOptions.builder(addresses).deadline(PATIENCE).build())) {
+                ClientOptions.builder(addresses).deadline(TIMEOUT).build())) {
             byte[] input = Objects.requireNonNull(new GeneratedFlow(5, 1).next());
             return client.submit(input, SubmitOptions.DEFAULT.withIdempotencyKey("k"))
                     .join();
@@ -265,7 +265,7 @@ final class RollingUpgradeIT {
         GeneratedFlow flow = new GeneratedFlow(5, 1_000_000);
         List<CompletableFuture<Result>> underWay = new ArrayList<>();
         List<HostPort> addresses = NODES.stream().map(this::address).toList();
-        try (GroupClient client = GroupClient.connect(new ClientOptions(addresses, GROUP, 7, WINDOW, PATIENCE))) {
+        try (GroupClient client = GroupClient.connect(new ClientOptions(addresses, GROUP, 7, WINDOW, TIMEOUT))) {
             while (!isEnough) {
                 byte[] input = Objects.requireNonNull(flow.next());
                 inputs.add(input);

@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @ExtendWith(ColdNodes.class)
 final class StreamIT {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 20;
     private static final int WINDOW = 256;
 
@@ -59,7 +59,7 @@ final class StreamIT {
         ClusterOptions options = options(List.of(List.of("tree", "ladder"), List.of("tree"), List.of("ladder")))
                 .withConfiguration(config -> config.with(level));
         try (LocalCluster cluster = LocalCluster.start(options)) {
-            cluster.awaitReady(PATIENCE);
+            cluster.awaitReady(TIMEOUT);
             List<HostPort> all = cluster.clientAddresses();
             try (Reader atPrimary = new Reader(StreamOptions.builder(all)
                             .from(1)
@@ -69,14 +69,14 @@ final class StreamIT {
                             .from(1)
                             .source(Source.FOLLOWER)
                             .build());
-                    GroupClient client = GroupClient.connect(new ClientOptions(all, "", 7, WINDOW, PATIENCE))) {
+                    GroupClient client = GroupClient.connect(new ClientOptions(all, "", 7, WINDOW, TIMEOUT))) {
                 Load load = new Load(client);
                 for (int kill = 0; kill < (level == NodeConfig.Release.LOCAL ? 2 : 1); kill++) {
                     load.run(Duration.ofSeconds(2));
-                    NodeProcess primary = cluster.awaitLeader(PATIENCE);
+                    NodeProcess primary = cluster.awaitLeader(TIMEOUT);
                     primary.kill();
                     load.run(Duration.ofSeconds(2));
-                    cluster.awaitLeader(PATIENCE);
+                    cluster.awaitLeader(TIMEOUT);
                     primary.restart();
                 }
                 load.run(Duration.ofSeconds(1));
@@ -111,7 +111,7 @@ final class StreamIT {
         ClusterOptions options = options(List.of(List.of("tree", "ladder")))
                 .withConfiguration(config -> config.with(span).with(NodeConfig.Release.COMMITTED));
         try (LocalCluster cluster = LocalCluster.start(options)) {
-            cluster.awaitLeader(PATIENCE);
+            cluster.awaitLeader(TIMEOUT);
             HostPort address = cluster.nodes().get(0).clientAddress();
             Path data = cluster.nodes().get(0).config().dataDirectory();
             Path raw = directory.resolve("tail.results");
@@ -119,7 +119,7 @@ final class StreamIT {
             try (Reader early = new Reader(
                             StreamOptions.builder(List.of(address)).from(1).build());
                     GroupClient client =
-                            GroupClient.connect(new ClientOptions(List.of(address), "", 7, WINDOW, PATIENCE))) {
+                            GroupClient.connect(new ClientOptions(List.of(address), "", 7, WINDOW, TIMEOUT))) {
                 awaitSubscribers(cluster.nodes().get(0), 2);
                 GeneratedFlow flow = new GeneratedFlow(3, 1_000);
                 for (int i = 0; i < 1_000 - GeneratedFlow.DEFAULT_SYMBOLS; i++) {
@@ -204,7 +204,7 @@ final class StreamIT {
 
     /** Waits until so many subscribe to what a node streams. */
     private static void awaitSubscribers(NodeProcess node, int count) throws InterruptedException {
-        long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        long endNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (node.status()
                         .map(status -> status.getMetricsOrThrow("stream.subscribers"))
                         .orElse(0.0)
@@ -234,7 +234,7 @@ final class StreamIT {
 
     private String output(Process process) throws Exception {
         String out = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         errors = Files.readString(directory.resolve("errors"));
         return out;
     }
@@ -319,7 +319,7 @@ final class StreamIT {
 
         /** Everything up to a sequence. */
         synchronized List<StreamResult> through(long sequence) throws InterruptedException {
-            long endNanos = System.nanoTime() + PATIENCE.toNanos();
+            long endNanos = System.nanoTime() + TIMEOUT.toNanos();
             while (failure.isEmpty()
                     && (seen.isEmpty() || seen.get(seen.size() - 1).sequence() < sequence)
                     && System.nanoTime() - endNanos < 0) {

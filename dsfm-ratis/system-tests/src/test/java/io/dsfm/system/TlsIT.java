@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TlsIT {
 
     private static final long POLL_MILLIS = 20;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** Long enough that whoever stands sooner has not waited for it. */
     private static final Duration ELECTION = Duration.ofSeconds(8);
 
@@ -66,7 +66,7 @@ final class TlsIT {
                 .withHeapMegabytes(256)
                 .withConfiguration(this::withTls);
         try (LocalCluster cluster = LocalCluster.start(options)) {
-            cluster.awaitReady(PATIENCE);
+            cluster.awaitReady(TIMEOUT);
             List<HostPort> all = cluster.clientAddresses();
             nodes = all.stream().map(HostPort::toString).collect(Collectors.joining(","));
             ClientTls trader = ClientTls.builder(certificates.trust())
@@ -74,19 +74,19 @@ final class TlsIT {
                     .key(certificates.key("trader"))
                     .build();
             try (GroupClient client =
-                    GroupClient.connect(new ClientOptions(all, "local", 7, 256, PATIENCE).with(trader))) {
+                    GroupClient.connect(new ClientOptions(all, "local", 7, 256, TIMEOUT).with(trader))) {
                 GeneratedFlow flow = new GeneratedFlow(3, 20_000);
                 List<CompletableFuture<?>> results = new ArrayList<>();
                 submit(client, flow, 2_000, results);
                 CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
-                NodeProcess primary = cluster.awaitLeader(PATIENCE);
+                NodeProcess primary = cluster.awaitLeader(TIMEOUT);
                 primary.kill();
                 awaitNoticedBy(cluster, primary);
                 submit(client, flow, 500, results);
                 CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
                 primary.restart();
             }
             try (ResultStream stream = ResultStream.open(StreamOptions.builder(all)
@@ -105,7 +105,7 @@ final class TlsIT {
 
     /**
      * The links of a process that is killed are reset, and connections refused, with TLS as without. Who is elected, and when,
-     * is another matter: on a busy machine two may stand at once, and have to wait.
+     * is another matter: on a busy machine two may campaign simultaneously, and have to wait.
      */
     private static void awaitNoticedBy(LocalCluster cluster, NodeProcess killed) throws Exception {
         long deadlineNanos = System.nanoTime() + ELECTION.dividedBy(2).toNanos();
@@ -116,7 +116,7 @@ final class TlsIT {
                     return;
                 }
             }
-            assertThat(System.nanoTime()).as("nobody noticed in time").isLessThan(deadlineNanos);
+            assertThat(System.nanoTime()).as("no node noticed in time").isLessThan(deadlineNanos);
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
@@ -145,7 +145,7 @@ final class TlsIT {
     }
 
     private void assertCommands(LocalCluster cluster) throws Exception {
-        NodeProcess primary = cluster.awaitLeader(PATIENCE);
+        NodeProcess primary = cluster.awaitLeader(TIMEOUT);
         String next = cluster.nodes().stream()
                 .filter(node -> node != primary)
                 .findFirst()
@@ -215,7 +215,7 @@ final class TlsIT {
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         String text = Files.readString(out, UTF_8);
         assertThat(process.exitValue()).as(text).isEqualTo(exitCode);
         assertThat(text).doesNotContain("\tat ");

@@ -103,7 +103,7 @@ class DsfmNodeIT {
                 input.write((line + "\n").getBytes(StandardCharsets.UTF_8));
                 input.flush();
             } catch (IOException e) {
-                // it has ended
+                // the process has exited
             }
         }
     }

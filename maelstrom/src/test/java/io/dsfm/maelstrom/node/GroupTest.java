@@ -60,7 +60,7 @@ class GroupTest {
     void close() {
         nodes.values().forEach(GroupNode::close);
         network.close();
-        assertThat(network.strayMessages()).as("messages to nobody").isZero();
+        assertThat(network.strayMessages()).as("messages without a recipient").isZero();
     }
 
     private ObjectNode ask(String node, String json) throws Exception {
@@ -103,7 +103,7 @@ class GroupTest {
     }
 
     /**
-     * Cuts a node off, when the others are fit to go on without it: one that has just been started must hear of a leader first.
+     * Cuts a node off, when the others can continue without it: one that has just been started must hear of a leader first.
      */
     private void isolate(String id) throws TimeoutException {
         eventually(() -> others(id).stream().allMatch(other -> nodes.get(other).isFitToLead()));

@@ -28,15 +28,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands around backups, with a group of processes that is backed up, killed, and made anew. */
+/** The commands around backups, with a group of processes that is backed up, killed, and restored. */
 @Timeout(300)
 final class BackupIT {
 
     private static final String CLASS_PATH = "java.class.path";
     private static final String CLASS_PATH_BEFORE = System.getProperty(CLASS_PATH);
     private static final int INPUTS = 2_000;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** So that a backup is too long for a pipe that nobody reads. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** So that a backup is too long for a pipe without a reader. */
     private static final String PADDING = " ".repeat(500);
 
     @TempDir
@@ -68,7 +68,7 @@ final class BackupIT {
 
     @Test
     void aGroupIsBackedUpLostAndMadeAnew() throws Exception {
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
         submit();
         String digest = "digest=" + HexFormat.of().toHexDigits(digest());
         String config = config("n1").toString();
@@ -233,7 +233,7 @@ final class BackupIT {
 
     private void submit() throws Exception {
         try (GroupClient client = GroupClient.connect(ClientOptions.builder(cluster.clientAddresses())
-                .deadline(PATIENCE)
+                .deadline(TIMEOUT)
                 .build())) {
             for (int i = 0; i < INPUTS; i++) {
                 var result = client.submit(("input " + i + PADDING).getBytes(UTF_8));
@@ -245,7 +245,7 @@ final class BackupIT {
     }
 
     private String leader() {
-        return cluster.awaitLeader(PATIENCE).id();
+        return cluster.awaitLeader(TIMEOUT).id();
     }
 
     private Path config(String node) {

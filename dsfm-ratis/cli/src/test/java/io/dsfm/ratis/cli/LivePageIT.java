@@ -27,13 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A group that is watched by a real browser and a real Prometheus, while an instance goes wrong and nodes are killed. Skipped
- * where there is no Chromium, or no Prometheus. With {@code -Ddsfm.pictures=FOLDER} it leaves pictures there.
+ * where there is no Chromium, or no Prometheus. With {@code -Ddsfm.pictures=FOLDER} it saves screenshots there.
  */
 final class LivePageIT {
 
     private static final long AT_ONCE_MILLIS = 1_000;
     private static final int ATTEMPTS = 4;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String CLASS_PATH = "java.class.path";
     /** What would run if the page took it for more than text. */
     private static final String SCRIPT = "differ <img src=x onerror=document.title='taken'>";
@@ -59,7 +59,7 @@ final class LivePageIT {
         System.setProperty(CLASS_PATH, directory.resolve("classes") + File.pathSeparator + CLASS_PATH_BEFORE);
         System.setProperty(NodeCommandLine.NO_WARM_UP, "true");
         cluster = LocalCluster.start(options());
-        cluster.awaitReady(PATIENCE);
+        cluster.awaitReady(TIMEOUT);
     }
 
     @AfterAll
@@ -118,7 +118,7 @@ final class LivePageIT {
     }
 
     private static void until(String what, Condition condition) throws Exception {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.holds()) {
             assertThat(System.nanoTime()).as(what).isLessThan(deadlineNanos);
             TimeUnit.MILLISECONDS.sleep(100);
@@ -131,7 +131,7 @@ final class LivePageIT {
         Optional<Path> program = Browser.find();
         assumeTrue(program.isPresent(), "no Chromium on the PATH");
         try (GroupClient client = client()) {
-            NodeProcess leader = cluster.awaitLeader(PATIENCE);
+            NodeProcess leader = cluster.awaitLeader(TIMEOUT);
             submit(client, "hello");
             try (Browser browser = new Browser(
                     program.get(), directory.resolve("profile"), leader.page().orElseThrow(), 1_240, 1_130)) {
@@ -150,7 +150,7 @@ final class LivePageIT {
                         .isEqualTo("0");
                 assertThat(browser.value("document.title")).isEqualTo(title);
                 atOnce("the end of the leader", attempt -> {
-                    NodeProcess killed = cluster.awaitLeader(PATIENCE);
+                    NodeProcess killed = cluster.awaitLeader(TIMEOUT);
                     awaitGroup(browser);
                     killed.kill();
                     long millis = millisUntil(browser, state(killed.id(), "silent") + " && " + leaders(1));
@@ -195,7 +195,7 @@ final class LivePageIT {
     }
 
     private static void submit(GroupClient client, String text) throws Exception {
-        client.submit(text.getBytes(UTF_8)).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        client.submit(text.getBytes(UTF_8)).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static String story(String text) {
@@ -206,8 +206,8 @@ final class LivePageIT {
         long startNanos = System.nanoTime();
         while (!browser.value(condition).equals("true")) {
             assertThat(System.nanoTime() - startNanos)
-                    .as(() -> "not within " + PATIENCE + ": " + condition + "\n" + text(browser))
-                    .isLessThan(PATIENCE.toNanos());
+                    .as(() -> "not within " + TIMEOUT + ": " + condition + "\n" + text(browser))
+                    .isLessThan(TIMEOUT.toNanos());
             TimeUnit.MILLISECONDS.sleep(20);
         }
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);

@@ -232,7 +232,7 @@ final class MemberCommandIT {
         assertThat(process.inputReader(UTF_8).readLine()).as(errors(id)).contains("serves clients at");
     }
 
-    /** Until then it does not vote, since it may have lost its data, and two of three could not go on with it. */
+    /** Until then it does not vote, since it may have lost its data, and two of three could not form a quorum with it. */
     private void awaitParticipation(String node) throws IOException, InterruptedException {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (!errors(node).contains("participating in the group")

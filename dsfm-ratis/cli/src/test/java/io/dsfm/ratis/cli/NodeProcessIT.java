@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A group of one node in a process of its own, and the exit codes with which that process ends. The node that serves
- * and ends in order warms up first, as nodes do; the others do not need it.
+ * A group of one node in a process of its own, and the exit codes with which that process terminates. The node that serves
+ * and shuts down gracefully warms up first, as nodes do; the others do not need it.
  */
 @Timeout(300)
 final class NodeProcessIT {

@@ -40,7 +40,7 @@ class PipelinedClientTest {
 
     private static final long CLIENT = 5;
     private static final int WINDOW = 256;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Transport transport = new LocalTransport();
     private final EventLoopGroup nodeLoops = transport.eventLoops(1, "scripted-leader");
@@ -65,7 +65,7 @@ class PipelinedClientTest {
                         .addLast(new ScriptedLeader()),
                 "clients");
         client = GroupClient.connect(
-                new ClientOptions(List.of(new HostPort("n1", 1)), "", CLIENT, WINDOW, PATIENCE), transport);
+                new ClientOptions(List.of(new HostPort("n1", 1)), "", CLIENT, WINDOW, TIMEOUT), transport);
     }
 
     @AfterEach
@@ -88,15 +88,14 @@ class PipelinedClientTest {
             submitted.acquireUninterruptibly();
         });
         isAttached.complete(null);
-        assertThat(delivering.tryAcquire(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .isTrue();
+        assertThat(delivering.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
 
         for (int i = 0; i < 100; i++) {
             last = client.submit(new byte[1]);
         }
         submitted.release();
 
-        assertThat(last).succeedsWithin(PATIENCE);
+        assertThat(last).succeedsWithin(TIMEOUT);
         assertThat(batches.stream()
                         .filter(batch -> batch.firstNumber() > 1)
                         .findFirst()

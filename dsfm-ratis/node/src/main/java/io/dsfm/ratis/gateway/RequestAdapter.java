@@ -275,7 +275,7 @@ final class RequestAdapter {
                         .setAgeNanos(ageNanos));
     }
 
-    /** Reports the progress of a long command until it ends, if the client asked for that. */
+    /** Reports the progress of a long command until it completes, if the client asked for that. */
     private <T> CompletableFuture<T> reporting(ClientFrame command, long id, CompletableFuture<T> running) {
         if (command.getReportProgress()) {
             reportLater(command, id, running);

@@ -212,16 +212,16 @@ class GroupClientTest {
 
     @Test
     void tellsWhatItFoundWhenTheDeadlinePasses() {
-        HostPort nobody = new HostPort("127.0.0.1", TestPorts.find(1).get(0));
+        HostPort unreachable = new HostPort("127.0.0.1", TestPorts.find(1).get(0));
         try (GroupClient lost = GroupClient.connect(
-                new ClientOptions(List.of(nobody), FakeGroup.NAME, 6, 10, Duration.ofMillis(300)))) {
+                new ClientOptions(List.of(unreachable), FakeGroup.NAME, 6, 10, Duration.ofMillis(300)))) {
             FakeGroup.eventually(() -> lost.ready()
                     .handle((last, failure) -> String.valueOf(failure))
                     .join()
-                    .contains("lastFailure=" + nobody));
+                    .contains("lastFailure=" + unreachable));
             assertThatThrownBy(lost.ready()::join)
                     .hasCauseInstanceOf(RefusedException.class)
-                    .hasMessageContaining("lastFailure=" + nobody);
+                    .hasMessageContaining("lastFailure=" + unreachable);
             assertThatThrownBy(lost.submit(new byte[1])::join)
                     .hasCauseInstanceOf(RefusedException.class)
                     .hasMessageContaining("leader=none");

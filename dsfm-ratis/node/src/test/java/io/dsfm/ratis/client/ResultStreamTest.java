@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 final class ResultStreamTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long HISTORY = 1_000;
 
     private final FakeGroup group = new FakeGroup();
@@ -98,14 +98,14 @@ final class ResultStreamTest {
 
     private static void assertTaken(ResultStream stream, long... sequences) throws InterruptedException {
         for (long sequence : sequences) {
-            StreamResult result = stream.take(PATIENCE);
+            StreamResult result = stream.take(TIMEOUT);
             assertThat(result).as("%d: %s", sequence, stream.lastFailure()).isNotNull();
             assertThat(result.sequence()).isEqualTo(sequence);
         }
     }
 
     private static void assertEnds(ResultStream stream, Reason reason, long resume) {
-        assertThatThrownBy(() -> stream.take(PATIENCE)).isInstanceOfSatisfying(StreamEndedException.class, end -> {
+        assertThatThrownBy(() -> stream.take(TIMEOUT)).isInstanceOfSatisfying(StreamEndedException.class, end -> {
             assertThat(end.reason()).isEqualTo(reason);
             assertThat(end.resumeSequence()).isEqualTo(resume);
         });
@@ -190,7 +190,7 @@ final class ResultStreamTest {
         ends(1, StreamEndReason.STREAM_TOO_OLD, 300);
         node(2).close();
         try (ResultStream stream = open(7)) {
-            assertThatThrownBy(() -> stream.take(PATIENCE)).isInstanceOfSatisfying(StreamEndedException.class, end -> {
+            assertThatThrownBy(() -> stream.take(TIMEOUT)).isInstanceOfSatisfying(StreamEndedException.class, end -> {
                 assertThat(end.reason()).isEqualTo(Reason.TOO_OLD);
                 assertThat(end.resumeSequence()).isEqualTo(7);
                 assertThat(end.oldestSequence()).isEqualTo(300);

@@ -135,7 +135,7 @@ public final class InjectedBugs {
 
     private static void addAdmission(Map<String, Rules> all) {
         all.put(
-                "a node without data takes part at once",
+                "a node without data participates immediately",
                 new Rules() {
                     @Override
                     public boolean asksBeforeItTakesPart() {
@@ -203,7 +203,7 @@ public final class InjectedBugs {
             }
         });
         all.put(
-                "an entry of an older term is covered by itself",
+                "an entry of an older term is covered on its own",
                 new Rules() {
                     @Override
                     public CoverTracker cover(int nodes, int self) {
@@ -215,7 +215,7 @@ public final class InjectedBugs {
                         };
                     }
                 }.in(FaultProfile.STORM));
-        all.put("results leave out of order", gates(effects -> new ReleaseGate(effects) {
+        all.put("results are released out of order", gates(effects -> new ReleaseGate(effects) {
             @Override
             @Nullable
             Held next(ArrayDeque<Held> inOrder) {

@@ -50,7 +50,7 @@ final class KeptOutcomesTest implements EachResult {
         assertThat(divergences).hasSize(1);
     }
 
-    /** All outcomes of a second or two, kept for nobody, were half of a node's heap. */
+    /** All outcomes of a second or two, kept without any reader, were half of a node's heap. */
     @Test
     void whatAllHaveGivenIsNotKeptForLong() {
         Arbiter large = new Arbiter(2, 100_000, ReleasePolicy.EARLIEST, DisputePolicy.HALT, this);

@@ -292,7 +292,7 @@ final class ReleaseSimulationTest {
         }
     }
 
-    /** Schedules a timer that nobody asked for, at one sequence. */
+    /** Schedules an unrequested timer, at one sequence. */
     private static final class WrongTimer extends Counters.InArray {
         private final long wrongSequence;
 

@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A replica that went on and came back is the one that never went on. */
+/** A replica that has rolled back equals one that never executed the reverted entries. */
 @Tag("slow")
 final class RevertTest {
 
@@ -76,7 +76,7 @@ final class RevertTest {
         }
     }
 
-    /** One random branch after another is executed and undone, nested; then the log goes on as if nothing had been. */
+    /** One random branch after another is executed and undone, nested; then the log continues unaffected. */
     @Test
     void isAsIfItHadNeverGoneOn() {
         Seeds.each(SEEDS, RevertTest.class, RevertTest::compare);
@@ -112,7 +112,7 @@ final class RevertTest {
         }
     }
 
-    /** Executes entries that will be undone, each after a mark; comes back part of the way and goes on elsewhere. */
+    /** Executes entries that will be undone, each after a mark; rolls back some of them and continues with others. */
     private static void wander(Random random, Driver driver, int depth) throws IOException {
         List<Long> indices = new ArrayList<>(List.of(driver.replica.lastIndex()));
         List<byte[]> snapshots = new ArrayList<>(List.of(driver.snapshot()));

@@ -31,7 +31,7 @@ public final class FakeGroup implements AutoCloseable {
     public static final String NAME = "test";
     public static final int WINDOW = 4_096;
     public static final long SESSION_TIMEOUT_NANOS = 600_000_000;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The voters that the nodes report in their status; none, unless a test adds them. */
     public final Set<String> voters = ConcurrentHashMap.newKeySet();
@@ -168,10 +168,10 @@ public final class FakeGroup implements AutoCloseable {
 
     /** Waits until {@code condition} holds, which a client or a node of the group brings about. */
     public static void eventually(BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadlineNanos > 0) {
-                throw new AssertionError("did not come about in " + PATIENCE);
+                throw new AssertionError("did not come about in " + TIMEOUT);
             }
             LockSupport.parkNanos(5_000_000);
         }

@@ -233,7 +233,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
 
     private void execute(List<Submit> log) {
         if (!leads()) {
-            // Taken, but truncated: the sinks have been told of the new leader.
+            // Taken, but truncated: the sinks have been notified of the new leader.
             return;
         }
         Set<OutcomeSink> flushed = new HashSet<>();

@@ -52,7 +52,7 @@ final class ActivateFaultsTest extends VersionedGroup {
             String old = group.awaitLeader();
             Instance instance = group.node(old).parts().execution.instances().get(0);
             try (NodeClient client =
-                    NodeClient.connect(group.config(old).self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config(old).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 group.isolate(old);
                 CompletableFuture<Activated> asked = client.activate(2);
                 eventually(
@@ -95,7 +95,7 @@ final class ActivateFaultsTest extends VersionedGroup {
             Execution execution = group.node(old).parts().execution;
             Instance instance = execution.instances().get(0);
             try (NodeClient client =
-                    NodeClient.connect(group.config(old).self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config(old).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 group.isolate(old);
                 client.activate(2);
                 eventually("it has changed", () -> instance.progress().version() == 2);
@@ -121,7 +121,7 @@ final class ActivateFaultsTest extends VersionedGroup {
         }
     }
 
-    /** Inputs may have come in since it was tried, or nobody has tried it. */
+    /** Inputs may have arrived since the trial, or there was no trial. */
     @Test
     void aStateThatIsRefusedAtTheChangeItselfLeavesTheGroupAsItWas() throws Exception {
         present = List.of(
@@ -141,7 +141,7 @@ final class ActivateFaultsTest extends VersionedGroup {
             requireBothTrusted(group);
 
             group.stop("n1");
-            LedgerRelease.make(directory.resolve("ledger-2.jar"), 2, ""); // mended: it takes the state
+            LedgerRelease.make(directory.resolve("ledger-2.jar"), 2, ""); // fixed: it accepts the state
             group.start("n1");
             try (GroupClient client = group.client(8)) {
                 List<Result> results = pay(client, 1);
@@ -201,7 +201,7 @@ final class ActivateFaultsTest extends VersionedGroup {
 
             VersionTried tried;
             try (NodeClient node =
-                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 CompletableFuture<VersionTried> asked = node.tryVersion(2);
                 node.glance().get(30, TimeUnit.SECONDS); // the node handles a connection's requests in order
                 Files.createFile(gate);

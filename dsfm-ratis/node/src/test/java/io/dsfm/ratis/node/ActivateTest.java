@@ -81,7 +81,7 @@ final class ActivateTest extends VersionedGroup {
         }
     }
 
-    /** The data are of the new version once a snapshot is, and the log before it is not needed. */
+    /** The data has the new version once a snapshot has it, and the log before it is not needed. */
     @Test
     void goesOnWithTheNewVersionAfterARestart() throws Exception {
         try (TestGroup group = group(1, "").start()) {
@@ -100,7 +100,7 @@ final class ActivateTest extends VersionedGroup {
                     .isTrue();
             assertThat(storedVersion("n1")).isEqualTo(1);
             ask(group, "n1", NodeClient::snapshot);
-            eventually("the data are of version 2", () -> storedVersion("n1") == 2);
+            eventually("the data has version 2", () -> storedVersion("n1") == 2);
             group.stop("n1");
             InstanceProfile next = PRESENT.from(directory.resolve("ledger-2.jar"));
             group.configure(config -> config.withInstances(List.of(next))).start("n1");
@@ -127,7 +127,7 @@ final class ActivateTest extends VersionedGroup {
         }
     }
 
-    /** Of which the node's data are. */
+    /** The version of the node's data. */
     private int storedVersion(String node) {
         try {
             return DataIdentity.read(directory.resolve(node)).specificationVersion();
@@ -265,7 +265,7 @@ final class ActivateTest extends VersionedGroup {
         }
     }
 
-    /** The old release does not know what the new one has written. */
+    /** The old version cannot read what the new one has written. */
     @Test
     void thereIsNoWayBackToAReleaseThatDoesNotReadTheState() throws Exception {
         try (TestGroup group = group(1, "").start();

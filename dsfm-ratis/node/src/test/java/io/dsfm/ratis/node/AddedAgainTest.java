@@ -91,7 +91,7 @@ final class AddedAgainTest {
         }
     }
 
-    /** Alone by its old log, it needs nobody's vote. */
+    /** Alone by its old log, it needs no other vote. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theOnlyVoterOfLongAgoDoesNotElectItself(boolean isRestarted) throws Exception {

@@ -44,7 +44,7 @@ abstract class BackedUpGroup extends ReplayedGroup {
     }
 
     NodeClient connect(String node) {
-        return NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.PATIENCE);
+        return NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.TIMEOUT);
     }
 
     /** A whole backup of which the first piece has come. */

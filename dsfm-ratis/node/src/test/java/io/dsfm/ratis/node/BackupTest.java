@@ -62,7 +62,7 @@ final class BackupTest extends BackedUpGroup {
         long throughIndex = group.answeredIndex();
 
         try (NodeClient client =
-                NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             CompletableFuture<BackupPiece> piece = client.backup(throughIndex, false);
             assertThat(group.status(node).getCommitIndex()).isLessThan(throughIndex);
             assertThat(piece).isNotDone();
@@ -79,7 +79,7 @@ final class BackupTest extends BackedUpGroup {
         group.start();
         submit(400, 20);
         try (NodeClient client =
-                NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             assertThatThrownBy(() -> client.backup(
                                     BackupPiece.newBuilder().setBackupId(12).build())
                             .get(30, TimeUnit.SECONDS))

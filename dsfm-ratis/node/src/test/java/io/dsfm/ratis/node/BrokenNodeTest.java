@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A node in which something has broken for good goes down, and does not lead on with a part of it dead. */
+/** A node with a permanent fault stops, instead of leading with a dead component. */
 @Tag("slow")
 final class BrokenNodeTest {
 

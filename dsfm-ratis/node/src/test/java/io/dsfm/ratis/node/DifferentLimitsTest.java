@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class DifferentLimitsTest {
 
     private static final int OUTPUT_BYTES = 16 << 20;
-    /** Longer than what nodes with low limits send each other at once. */
+    /** Longer than what nodes with low limits send each other in one message. */
     private static final int LARGE_BYTES = 9 << 19;
 
     private static final Limits HIGH =

@@ -123,7 +123,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
 
         submit(1, 2, 1);
         execution.onCommitted(new EntryId(1, 2));
-        eventually("a result leaves", () -> releasedSequence() == 1);
+        eventually("a result is released", () -> releasedSequence() == 1);
         drainedTasks();
         assertThat(store.getSnapshotDir()).isEmptyDirectory();
 
@@ -287,7 +287,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         return isRejected.get();
     }
 
-    /** Ratis tells of entries at once, of the snapshot only when it is in place, and waits for neither. */
+    /** Ratis reports entries immediately and the snapshot only once it is installed, and waits for neither. */
     @Test
     void whatComesWhileAnInstalledSnapshotIsLoadedIsExecutedBehindIt() throws Exception {
         Snapshots snapshots = snapshots();

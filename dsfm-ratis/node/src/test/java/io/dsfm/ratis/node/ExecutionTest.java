@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What was executed before and is not in the log any more must not be seen, and nobody waits for a thread that is gone. */
+/** What was executed before and is not in the log any more must not be seen, and no caller waits for a thread that has died. */
 @Tag("slow")
 final class ExecutionTest extends ExecutionFixture {
 
@@ -56,7 +56,7 @@ final class ExecutionTest extends ExecutionFixture {
     }
 
     /**
-     * What an instance has yet to do is what counts, not who was told of it: one that was told early, and found an entry not
+     * What an instance has yet to do is what counts, not whether it was notified: one that was notified early, and found an entry not
      * readable yet, would otherwise sleep over it for a second.
      */
     @Test
@@ -66,7 +66,7 @@ final class ExecutionTest extends ExecutionFixture {
         for (long index = 2; index <= 41; index++) {
             InputBatch batch = InputBatch.of(1, index, index, List.of(), new byte[0]);
             log.entries.put(index, batch);
-            execution.feed().onAppended(batch); // nobody is told
+            execution.feed().onAppended(batch); // without waking the instance
             execution.onEntriesOf(1);
 
             long through = index;
@@ -113,7 +113,7 @@ final class ExecutionTest extends ExecutionFixture {
         instance.execute(replica -> isReading.await(10, TimeUnit.SECONDS));
         feed.suspend();
         CompletableFuture<Void> restored = CompletableFuture.runAsync(() -> restore(snapshot));
-        eventually("the feed goes on behind it", () -> feed.committed().index() == 280);
+        eventually("the feed continues after it", () -> feed.committed().index() == 280);
         drained();
         assertThat(releasedSequence()).isZero();
         assertThat(held).isNotDone();
@@ -126,7 +126,7 @@ final class ExecutionTest extends ExecutionFixture {
         execution.open();
         submit(3, 281, 1);
         execution.onCommitted(new EntryId(3, 281));
-        eventually("it goes on", () -> execution.release().released().index() == 281);
+        eventually("execution continues", () -> execution.release().released().index() == 281);
     }
 
     @Test
@@ -151,7 +151,7 @@ final class ExecutionTest extends ExecutionFixture {
         instance.execute(replica -> isReading.await(120, TimeUnit.SECONDS));
         feed.suspend();
         CompletableFuture<Void> restored = CompletableFuture.runAsync(() -> restore(snapshot));
-        eventually("the feed goes on behind it", () -> feed.committed().index() == 280);
+        eventually("the feed continues after it", () -> feed.committed().index() == 280);
 
         execution.abort();
         try {

@@ -72,7 +72,7 @@ final class ForeignClientTest {
         return GroupClient.connect(ClientOptions.builder(addresses)
                 .group("test")
                 .clientId(CLIENT)
-                .deadline(TestGroup.PATIENCE)
+                .deadline(TestGroup.TIMEOUT)
                 .tls(ClientTls.builder(certificates.trust())
                         .certificate(certificates.certificate(name))
                         .key(certificates.key(name))
@@ -111,7 +111,7 @@ final class ForeignClientTest {
                             group.config(node).self().clientAddress(),
                             "test",
                             ClientTls.of(group.config(node), "test"),
-                            TestGroup.PATIENCE)) {
+                            TestGroup.TIMEOUT)) {
                         admin.snapshot().join();
                     }
                 }
@@ -131,7 +131,7 @@ final class ForeignClientTest {
     @Test
     void whoGuessesASessionNeitherSendsInItNorHearsOfItNorEndsIt() throws Exception {
         try (TestGroup group =
-                new TestGroup(directory, "plain").withTls(tls::get).start()) { // where nobody else can lead
+                new TestGroup(directory, "plain").withTls(tls::get).start()) { // where no other node can lead
             HostPort leader = group.config(group.awaitLeader()).self().clientAddress();
             try (RawConnection alice = new RawConnection(CertifiedSocket.connect(certificates, "alice", leader));
                     RawConnection mallory =

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node counts as stopped in order if, and only if, what it has acknowledged is on the disk. */
+/** A shutdown counts as clean if, and only if, everything that the node has acknowledged is on disk. */
 @Tag("slow")
 @Tag("alone")
 final class GracefulShutdownTest {

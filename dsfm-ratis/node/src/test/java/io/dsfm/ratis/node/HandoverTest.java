@@ -109,7 +109,7 @@ final class HandoverTest {
             assertThat(ledgers.calls).contains("plan v2 on instance").doesNotContain("take 10 v2 on try");
             ledgers.viewGate = new CompletableFuture<>();
             try (NodeClient node =
-                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 CompletableFuture<?> snapshot = node.snapshot();
                 try {
                     eventually("a snapshot is being written", () -> ledgers.calls.contains("freeze v1 on instance"));
@@ -188,7 +188,7 @@ final class HandoverTest {
             ledgers.refuses = () -> false;
             String old = group.awaitLeader();
             try (NodeClient node =
-                    NodeClient.connect(group.config(old).self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config(old).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 group.isolate(old);
                 CompletableFuture<Activated> asked = node.activate(2);
                 eventually(
@@ -220,7 +220,7 @@ final class HandoverTest {
             digest = group.digestsAt(20).get(0);
             long index = group.answeredIndex();
             try (NodeClient node =
-                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 backup = BackedUpGroup.receive(node, node.backup(index, true).get(30, TimeUnit.SECONDS));
             }
         }

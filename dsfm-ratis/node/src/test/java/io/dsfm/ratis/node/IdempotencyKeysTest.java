@@ -72,7 +72,7 @@ final class IdempotencyKeysTest {
             List<String> running = group.othersThan(leader);
             for (String node : running) {
                 try (NodeClient admin = NodeClient.connect(
-                        group.config(node).self().clientAddress(), "test", null, TestGroup.PATIENCE)) {
+                        group.config(node).self().clientAddress(), "test", null, TestGroup.TIMEOUT)) {
                     admin.snapshot().join();
                 }
             }
@@ -128,7 +128,7 @@ final class IdempotencyKeysTest {
     private static GroupClient client(TestGroup group, Certificates certificates, String name) throws Exception {
         return GroupClient.connect(
                 ClientOptions.builder(List.of(group.config("n1").self().clientAddress()))
-                        .deadline(TestGroup.PATIENCE)
+                        .deadline(TestGroup.TIMEOUT)
                         .tls(ClientTls.builder(certificates.trust())
                                 .certificate(certificates.certificate(name))
                                 .key(certificates.key(name))

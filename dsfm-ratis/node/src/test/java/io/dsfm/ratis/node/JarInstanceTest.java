@@ -58,7 +58,7 @@ final class JarInstanceTest {
         List<InstanceProfile> instances =
                 List.of(PRESENT.from(jar).named("next"), PRESENT, InstanceProfile.of("other"));
         try (TestGroup group = new TestGroup(directory, "plain")
-                        .with(new Arbitration("agree:2", Dispute.HALT, TestGroup.PATIENCE))
+                        .with(new Arbitration("agree:2", Dispute.HALT, TestGroup.TIMEOUT))
                         .configure(config -> config.withInstances(instances))
                         .start();
                 GroupClient client = group.client()) {

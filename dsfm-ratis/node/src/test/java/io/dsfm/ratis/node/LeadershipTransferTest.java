@@ -65,7 +65,7 @@ final class LeadershipTransferTest {
             int broken = 0;
             for (int i = 0; i < 20; i++) {
                 long answered = load.answered();
-                TestGroup.eventually("results go on", () -> load.answered() > answered + 20);
+                TestGroup.eventually("results continue", () -> load.answered() > answered + 20);
                 broken += group.breakLinks();
             }
             assertThat(load.finish()).hasSize(4);
@@ -135,7 +135,7 @@ final class LeadershipTransferTest {
             group.stop(leader);
 
             assertThat(group.awaitLeader()).isEqualTo(fit);
-            // By one election: nobody had to wait until somebody else stood.
+            // It took one election: no node had to wait for another candidate.
             assertThat(group.status(fit).getTerm()).isEqualTo(term + 1);
         }
     }

@@ -31,7 +31,7 @@ final class MajorityLossTest {
                 long session = connection.open(7).getSessionId();
                 connection.submit(7, session, 1, "first");
                 group.othersThan(leader).forEach(group::isolate);
-                // Far more than may wait and be under way.
+                // Far more than may be queued or in flight.
                 for (long number = 2; number < 10 * PENDING_MAX; number++) {
                     connection.sendRequest(7, session, number, "input " + number);
                 }

@@ -114,7 +114,7 @@ final class MemberChangesTest {
         }
     }
 
-    /** The entry that removes it reaches nobody else, and is gone when another leads. */
+    /** The entry that removes it reaches no other node, and the next leader truncates it. */
     @Test
     void aNodeWhoseRemovalWasCutShortEndsWithAnErrorAndIsAMemberWhenItIsStartedAgain() throws Exception {
         Timeouts slow = Timeouts.DEFAULT.withElection(Duration.ofSeconds(2), Duration.ofSeconds(3));
@@ -127,7 +127,7 @@ final class MemberChangesTest {
             try (GroupClient client = group.client()) {
                 client.submit(input("before")).get(30, TimeUnit.SECONDS);
             }
-            group.digestsAt(1); // all are level
+            group.digestsAt(1); // all have caught up
             others.subList(1, 4).forEach(group::isolate);
             CompletableFuture<Void> change = CompletableFuture.runAsync(() -> {
                 try {
@@ -335,7 +335,7 @@ final class MemberChangesTest {
             }
             return true;
         } catch (Exception e) {
-            return false; // the first leader's change may still be under way
+            return false; // the first leader's change may still be in progress
         }
     }
 
@@ -365,7 +365,7 @@ final class MemberChangesTest {
         }
     }
 
-    /** Its log still names it, so that it stands for election. */
+    /** Its log still names it, so it starts an election. */
     @Test
     void aNodeThatWasRemovedWhileItWasDownEndsInOrderWhenItReturns() throws Exception {
         try (TestGroup group =
@@ -381,7 +381,7 @@ final class MemberChangesTest {
         }
     }
 
-    /** It never stands for election, so that Ratis does not find out. */
+    /** It never starts an election, so Ratis does not find out. */
     @Test
     void aNodeWithoutAVoteEndsWhenItIsRemoved() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain", "plain").start()) {

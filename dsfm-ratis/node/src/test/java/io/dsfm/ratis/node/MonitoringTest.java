@@ -77,7 +77,7 @@ final class MonitoringTest {
         }
     }
 
-    /** Ratis's own store of times costs a lone request a quarter of its processor time. */
+    /** Ratis's default timers take a quarter of a single request's CPU time. */
     @Test
     void whatRatisTimesForEachEntryCostsLittle() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain").start();

@@ -35,7 +35,7 @@ final class ObserverTest {
                         .start();
                 GroupClient client = group.client();
                 NodeClient observer =
-                        NodeClient.connect(group.config("n4").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                        NodeClient.connect(group.config("n4").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             client.submit(input("0")).get(30, TimeUnit.SECONDS);
             assertThat(group.status("n4").getRole()).isEqualTo("LISTENER");
             TestGroup.eventually("it can tell", () -> count(observer) > 0);
@@ -67,7 +67,7 @@ final class ObserverTest {
                     .hasMessageContaining("add it again without '--observer'");
             String follower = group.othersThan(group.awaitLeader()).get(0);
             try (NodeClient other =
-                    NodeClient.connect(group.config(follower).self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config(follower).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 assertThat(other.query(new byte[0])).failsWithin(30, TimeUnit.SECONDS);
             }
         }
@@ -83,7 +83,7 @@ final class ObserverTest {
         }
     }
 
-    /** It counts for no majority, and nobody waits for it. */
+    /** It counts for no majority, and no node waits for it. */
     @Test
     void aGroupGoesOnWithoutItsObserversAndNotWithThemAlone() throws Exception {
         try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")
@@ -96,7 +96,9 @@ final class ObserverTest {
             FileTree.delete(directory.resolve("n3"));
             group.start("n3");
             client.submit(input("3")).get(30, TimeUnit.SECONDS);
-            assertThat(group.digestsAt(3)).as("it has got everything anew").hasSize(3);
+            assertThat(group.digestsAt(3))
+                    .as("it has received everything again")
+                    .hasSize(3);
 
             TestGroup.eventually(
                     "the observer is ready", () -> group.status("n3").getReady());

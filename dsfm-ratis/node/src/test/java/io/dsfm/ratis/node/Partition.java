@@ -57,7 +57,7 @@ final class Partition {
         lacking.put(node, leader);
     }
 
-    /** As if the node's process had been killed: its links are reset, and nobody listens at its address. */
+    /** As if the node's process had been killed: its links are reset, and nothing listens at its address. */
     void die(String node) {
         dead.add(node);
         networks.get(node).close();
@@ -67,7 +67,7 @@ final class Partition {
         return !cutOff.contains(node) && !dead.contains(node);
     }
 
-    /** A node for which this holds answers no pre-vote, so it helps nobody whose election timeout has expired. */
+    /** A node for which this holds answers no pre-vote, so it helps no node whose election timeout has expired. */
     void refusePreVotesAt(Predicate<String> condition) {
         refusesPreVotes = condition;
     }

@@ -57,7 +57,7 @@ final class PermissionsTest {
         certificates.make("feeder", List.of("uri:spiffe://example.org/feeders/a", "dns:a", "dns:b"), 0, 10);
         certificates.client("a.readers.example.org");
         certificates.client("ops.example.org");
-        certificates.client("readers.example.org"); // nobody whom a pattern is for
+        certificates.client("readers.example.org"); // matches no pattern
         certificates.make("two", List.of("dns:ops.example.org", "dns:x.readers.example.org"), 0, 10);
         certificates.make("none", List.of("email:ops@example.org"), 0, 10);
         group = new TestGroup(directory, "plain").withTls(node -> tls).start();
@@ -83,13 +83,13 @@ final class PermissionsTest {
     private static GroupClient client(String name) throws Exception {
         return GroupClient.connect(ClientOptions.builder(List.of(address()))
                 .group("test")
-                .deadline(TestGroup.PATIENCE)
+                .deadline(TestGroup.TIMEOUT)
                 .tls(tls(name))
                 .build());
     }
 
     private static NodeClient admin(String name) throws Exception {
-        return NodeClient.connect(address(), "test", tls(name), TestGroup.PATIENCE);
+        return NodeClient.connect(address(), "test", tls(name), TestGroup.TIMEOUT);
     }
 
     /** Right away, and not when a deadline is over. */
@@ -111,7 +111,7 @@ final class PermissionsTest {
                 .build();
         try (ResultStream stream = ResultStream.open(options)) {
             StreamEndedException ended =
-                    catchThrowableOfType(StreamEndedException.class, () -> stream.take(TestGroup.PATIENCE));
+                    catchThrowableOfType(StreamEndedException.class, () -> stream.take(TestGroup.TIMEOUT));
             assertThat(ended.reason()).isEqualTo(StreamEndedException.Reason.REFUSED);
             assertThat(ended.missing()).isEqualTo(Right.FOLLOW);
             assertThat(ended).hasMessageContaining("the right 'follow' is missing: name=");
@@ -146,7 +146,7 @@ final class PermissionsTest {
         try (GroupClient reader = client("a.readers.example.org");
                 ResultStream stream = ResultStream.open(following)) {
             assertThat(reader.query(new byte[0]).join()).isNotEmpty();
-            assertThat(stream.take(TestGroup.PATIENCE)).isNotNull();
+            assertThat(stream.take(TestGroup.TIMEOUT)).isNotNull();
             assertThat(group.status("n1").getDenials()).isEqualTo(deniedBefore);
 
             assertMissing(Right.SUBMIT, reader.submit(input("three")));

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An instance in a process of its own stops nobody when its process dies, hangs or is slow, and comes back. */
+/** An instance in a process of its own blocks nothing when its process dies, hangs or is slow, and comes back. */
 @Tag("slow")
 @Timeout(300)
 final class ProcessInstanceTest {
@@ -114,7 +114,7 @@ final class ProcessInstanceTest {
             assertThat(group.status(leader).getTerm()).as("seed %d", SEED).isEqualTo(term);
             for (String node : NODES) {
                 eventually(
-                        "the process of " + node + " is level",
+                        "the process of " + node + " has caught up",
                         () -> last(group, node).isTrusted());
             }
             assertThat(group.digestsAt(count))
@@ -165,7 +165,7 @@ final class ProcessInstanceTest {
             }
 
             eventually(
-                    "its process has ended",
+                    "its process has exited",
                     () -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
             assertThat(group.digestsAt(5_005))
                     .hasSize(2)
@@ -240,7 +240,7 @@ final class ProcessInstanceTest {
                 submit(client, "before", 4);
             }
             try (NodeClient client =
-                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 client.snapshot().get(30, TimeUnit.SECONDS);
             }
             group.stop("n1");

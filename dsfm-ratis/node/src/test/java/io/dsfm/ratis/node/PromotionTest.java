@@ -44,7 +44,7 @@ final class PromotionTest {
         }
     }
 
-    /** As after an election in which it reached nobody. */
+    /** As after an election in which it reached no other node. */
     @Test
     void aPromotedNodeInALaterTermGetsEntriesAgain() throws Exception {
         try (TestGroup group =

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An instance that goes wrong stops nobody else, and comes back from what a healthy one has made. */
+/** An instance that fails stops no other instance, and is rebuilt from a healthy one's snapshot. */
 @Tag("slow")
 final class QuarantineTest {
 
@@ -54,7 +54,7 @@ final class QuarantineTest {
             }
             List<Long> later = group.digestsAt(26);
             assertThat(later).hasSize(6).containsOnly(later.get(0));
-            // A restart goes by the snapshot behind the input, and does not meet it again.
+            // A restart uses the snapshot taken after the input, and does not execute the input again.
             group.stop("n1");
             group.start("n1");
             assertThat(group.digestsAt(26)).hasSize(6).containsOnly(later.get(0));
@@ -110,7 +110,7 @@ final class QuarantineTest {
                     .map(NodeConfig.Member::clientAddress)
                     .toList();
             try (GroupClient client =
-                    GroupClient.connect(new ClientOptions(addresses, "test", 7, 10, TestGroup.PATIENCE))) {
+                    GroupClient.connect(new ClientOptions(addresses, "test", 7, 10, TestGroup.TIMEOUT))) {
                 submit(client, "before", 5);
 
                 assertThat(client.submit(input("throw"), Duration.ofSeconds(3)))
@@ -175,7 +175,7 @@ final class QuarantineTest {
             Instance stalled = group.node(leader).parts().execution.instances().get(1);
             try (GroupClient client = group.client()) {
                 submit(client, "before", 5);
-                eventually("both are level", () -> stalled.progress().sequence() == 5);
+                eventually("both have caught up", () -> stalled.progress().sequence() == 5);
                 stalled.pause();
                 submit(client, "without it", 5);
                 eventually("it is quarantined", () -> stalled.state() == InstanceState.QUARANTINED);

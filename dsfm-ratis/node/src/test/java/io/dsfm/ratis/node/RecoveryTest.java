@@ -48,7 +48,7 @@ final class RecoveryTest {
     @BeforeEach
     void prepareGroup() throws Exception {
         group = new TestGroup(directory, "plain+other", "other", "plain")
-                .with(new Snapshots(100_000, 64 << 20, 2, 64 << 10)) // none by itself
+                .with(new Snapshots(100_000, 64 << 20, 2, 64 << 10)) // no automatic snapshots
                 .with(SMALL_ENTRIES);
     }
 
@@ -219,7 +219,7 @@ final class RecoveryTest {
         group.stop(victim);
         Path snapshot = snapshots(victim).get(0);
         Path directoryOfSnapshots = snapshot.getParent();
-        // One was being written: its pieces are under a name at which nobody looks.
+        // One was being written: its pieces have a name that the node ignores.
         Path aside = directoryOfSnapshots.resolveSibling("tmp").resolve(snapshot.getFileName() + ".aside");
         Files.createDirectories(aside.getParent());
         Files.write(aside, Arrays.copyOf(Files.readAllBytes(snapshot), 30));
@@ -306,7 +306,7 @@ final class RecoveryTest {
                 continue;
             }
             try (NodeClient client =
-                    NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 SnapshotTaken taken = client.snapshot().get(30, TimeUnit.SECONDS);
                 assertThat(Path.of(taken.getFile())).exists();
             }

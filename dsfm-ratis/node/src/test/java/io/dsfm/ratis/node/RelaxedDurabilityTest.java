@@ -77,7 +77,7 @@ final class RelaxedDurabilityTest {
 
     private double metric(String node) throws Exception {
         try (NodeClient client =
-                NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             return client.status().get().getMetricsOrDefault(Durability.METRIC, Double.NaN);
         }
     }

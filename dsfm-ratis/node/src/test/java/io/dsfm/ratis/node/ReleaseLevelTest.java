@@ -114,7 +114,7 @@ final class ReleaseLevelTest {
                 Leadership leadership = group.node(leader).parts().leadership;
                 TestGroup.eventually("it has a lease", () -> leadership.accepts(ReleaseLevel.LOCAL));
                 group.isolate(leader);
-                // It does not come back: nobody is heard.
+                // The lease is not renewed, because no follower replies.
                 TestGroup.eventually("the lease is over", () -> !leadership.accepts(ReleaseLevel.LOCAL));
 
                 connection.sendRequest(CLIENT, session, 1, "to be refused");

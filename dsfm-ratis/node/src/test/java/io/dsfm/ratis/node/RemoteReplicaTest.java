@@ -58,9 +58,9 @@ final class RemoteReplicaTest {
         started.forEach(RemoteMachines::dispose);
     }
 
-    private RemoteMachines machines(String variant, Duration patience) throws Exception {
+    private RemoteMachines machines(String variant, Duration timeout) throws Exception {
         RemoteMachines machines = new RemoteMachines(
-                InstanceProfile.of(variant), SMALL, LedgerMachine.provider(variant), OUTPUT_BYTES, patience);
+                InstanceProfile.of(variant), SMALL, LedgerMachine.provider(variant), OUTPUT_BYTES, timeout);
         started.add(machines);
         return machines;
     }

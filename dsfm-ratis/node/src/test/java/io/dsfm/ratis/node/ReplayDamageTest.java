@@ -144,7 +144,8 @@ final class ReplayDamageTest extends ReplayedGroup {
         int used = written.length;
         byte[] bytes = Arrays.copyOf(written, used + 1_000);
         Random random = new Random(5);
-        // Most of the time it waits for the rest of a record, as it does where a node may be writing: so, many at once.
+        // Most of the time it waits for the rest of a record, as it does where a node may be writing: so run many in
+        // parallel.
         List<Future<Boolean>> refusals = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
             int at = i < 100 ? used - 1 - i : random.nextInt(used);

@@ -288,7 +288,7 @@ final class ReplayTest extends ReplayedGroup {
                 }
             });
             group.stop(followers.get(1)); // from here on nothing is committed any more
-            TestGroup.eventually("an input that nobody confirms is in the log", () -> isAhead(leader));
+            TestGroup.eventually("an input that no follower acknowledges is in the log", () -> isAhead(leader));
             isEnough.set(true);
             load.get();
         }

@@ -48,7 +48,7 @@ abstract class ReplayedGroup {
 
     TestGroup group;
 
-    /** What was told of the last replay. */
+    /** What the last replay reported. */
     final List<DigestPoint> points = new ArrayList<>();
 
     final List<String> notes = new ArrayList<>();
@@ -174,7 +174,7 @@ abstract class ReplayedGroup {
 
     void takeSnapshot(String node) {
         try (NodeClient client =
-                NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                NodeClient.connect(group.config(node).self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             client.snapshot().get(30, TimeUnit.SECONDS);
         } catch (Exception e) {
             throw new AssertionError(e);

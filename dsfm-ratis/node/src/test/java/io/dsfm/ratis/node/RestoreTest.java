@@ -79,7 +79,7 @@ final class RestoreTest extends BackedUpGroup {
         again.start("n1");
 
         assertThatThrownBy(
-                        () -> NodeClient.connect(again.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE))
+                        () -> NodeClient.connect(again.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("WRONG_GROUP");
         assertThatThrownBy(() -> restore(backup, group.config("n1"), RestorePoint.END))

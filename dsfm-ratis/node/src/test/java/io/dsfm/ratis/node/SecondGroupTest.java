@@ -43,7 +43,7 @@ final class SecondGroupTest {
             client.submit(input("one")).get(30, TimeUnit.SECONDS);
             group.digestsAt(1);
             String established = awaitId(group, "n2");
-            assertThat(client.query(new byte[0])).succeedsWithin(TestGroup.PATIENCE);
+            assertThat(client.query(new byte[0])).succeedsWithin(TestGroup.TIMEOUT);
             NODES.forEach(group::stop);
             FileTree.delete(directory.resolve("n1"));
             NodeConfig alone =
@@ -52,7 +52,7 @@ final class SecondGroupTest {
             assertThat(awaitId(group, "n1")).isNotEqualTo(established);
 
             assertThat(client.query(new byte[0], Duration.ofSeconds(2)))
-                    .failsWithin(TestGroup.PATIENCE)
+                    .failsWithin(TestGroup.TIMEOUT)
                     .withThrowableThat()
                     .withMessageContaining("another group of this name");
             List<HostPort> first = List.of(alone.self().clientAddress());
@@ -61,7 +61,7 @@ final class SecondGroupTest {
                     ResultStream stream = ResultStream.open(
                             StreamOptions.builder(first).groupId(established).build())) {
                 assertThat(pinned.submit(input("two")))
-                        .failsWithin(TestGroup.PATIENCE)
+                        .failsWithin(TestGroup.TIMEOUT)
                         .withThrowableThat()
                         .withMessageContaining("accepted: " + established);
                 assertThatThrownBy(stream::take)
@@ -136,7 +136,7 @@ final class SecondGroupTest {
         }
     }
 
-    /** Raft would let it elect itself, since it needs nobody's vote. */
+    /** Raft would let it elect itself, since it needs no other vote. */
     @Test
     void aLoneEmptyNodeThatMustNotBootstrapNeverLeadsAndRejoinsOnceItsFileIsCorrected() throws Exception {
         try (TestGroup group = TestGroup.withTimers(directory, "plain", "plain", "plain")

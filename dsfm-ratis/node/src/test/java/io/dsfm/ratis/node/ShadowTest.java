@@ -59,7 +59,7 @@ final class ShadowTest {
 
     private static VersionComparison differences(TestGroup group) throws Exception {
         try (NodeClient client =
-                NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             return client.differences().get(30, TimeUnit.SECONDS).getComparisons(0);
         }
     }
@@ -124,7 +124,8 @@ final class ShadowTest {
             group.stop("n1");
             LedgerRelease.make(directory.resolve("ledger-2.jar"), 2, "");
             group.start("n1");
-            eventually("the mended one is compared anew", () -> candidate(group).getCompared() == 5);
+            eventually(
+                    "the fixed shadow is compared again", () -> candidate(group).getCompared() == 5);
             assertThat(candidate(group).getUnintended()).isZero();
         }
     }
@@ -148,7 +149,7 @@ final class ShadowTest {
             submit(client, "payment", 1); // at which what it says of itself throws errors, in the node
             submit(client, "book", 10);
 
-            eventually("it goes on", () -> candidate(group).getCompared() == 32);
+            eventually("the comparison continues", () -> candidate(group).getCompared() == 32);
             assertThat(candidate(group).getUnintended())
                     .as("nothing says that it is meant")
                     .isEqualTo(2);
@@ -187,7 +188,7 @@ final class ShadowTest {
             submit(client, "x".repeat(1_000), 500);
             new ProcessBuilder("kill", "-CONT", pid).start().waitFor();
 
-            eventually("it is level", () -> status(group).getSequence() == 510);
+            eventually("it has caught up", () -> status(group).getSequence() == 510);
             CandidateStatus candidate = candidate(group);
             assertThat(candidate.getLeftOut()).isPositive();
             assertThat(candidate.getCompared() + candidate.getLeftOut()).isEqualTo(510);

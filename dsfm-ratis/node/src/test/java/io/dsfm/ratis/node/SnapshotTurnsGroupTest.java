@@ -73,7 +73,7 @@ final class SnapshotTurnsGroupTest {
     }
 
     private static <T> T await(CompletableFuture<T> future) throws Exception {
-        return future.get(TestGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return future.get(TestGroup.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private String awaitWriter() {

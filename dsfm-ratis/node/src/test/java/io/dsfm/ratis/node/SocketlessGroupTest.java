@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class SocketlessGroupTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long YEAR_2000_NANOS = 946_684_800_000_000_000L;
     private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -78,7 +78,7 @@ class SocketlessGroupTest {
         try (GroupClient client = connect(members)) {
             long first = submit(client, "one").timestampNanos();
             assertThat(first).isBetween(YEAR_2000_NANOS, YEAR_2000_NANOS + HOUR_NANOS);
-            clockNanos.addAndGet(-HOUR_NANOS); // set back: the group's time goes on, only more slowly
+            clockNanos.addAndGet(-HOUR_NANOS); // set back: the group's time still advances, only more slowly
             long second = submit(client, "two").timestampNanos();
             assertThat(second).isBetween(first, YEAR_2000_NANOS + HOUR_NANOS);
             clockNanos.addAndGet(3 * HOUR_NANOS);
@@ -121,10 +121,10 @@ class SocketlessGroupTest {
     private GroupClient connect(List<NodeConfig.Member> members) {
         List<HostPort> addresses =
                 members.stream().map(NodeConfig.Member::clientAddress).toList();
-        return GroupClient.connect(new ClientOptions(addresses, "socketless", 7, 16, PATIENCE), transport);
+        return GroupClient.connect(new ClientOptions(addresses, "socketless", 7, 16, TIMEOUT), transport);
     }
 
     private static Result submit(GroupClient client, String text) throws Exception {
-        return client.submit(LedgerMachine.input(text)).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        return client.submit(LedgerMachine.input(text)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(120)
 final class StreamTest {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     private Path directory;
@@ -78,8 +78,8 @@ final class StreamTest {
                         () -> one.disconnectedFor().isZero()
                                 && three.disconnectedFor().isZero());
                 submit(client, 10, "after");
-                assertThat(one.take(PATIENCE).sequence()).isEqualTo(11);
-                assertThat(three.take(PATIENCE).sequence()).isEqualTo(20);
+                assertThat(one.take(TIMEOUT).sequence()).isEqualTo(11);
+                assertThat(three.take(TIMEOUT).sequence()).isEqualTo(20);
                 assertThat(three.nextSequence()).isEqualTo(21);
             }
         }
@@ -100,7 +100,7 @@ final class StreamTest {
                 for (int i = 0; i < 31; i++) {
                     client.submit(input("alone")).join();
                     long releasedNanos = System.nanoTime();
-                    assertThat(stream.take(PATIENCE)).isNotNull();
+                    assertThat(stream.take(TIMEOUT)).isNotNull();
                     behindMillis.add((System.nanoTime() - releasedNanos) / 1_000_000);
                 }
                 behindMillis.sort(null);
@@ -130,7 +130,7 @@ final class StreamTest {
             assertThat(timer.events().get(0).type()).isEqualTo(2);
             try (ResultStream nothing =
                     ResultStream.open(stream(group, "n2", 1).with(new ResultFilter(Set.of(), Set.of(77))))) {
-                long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+                long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
                 do {
                     assertThat(nothing.take(Duration.ofMillis(20))).isNull();
                 } while (nothing.nextSequence() < 18 && System.nanoTime() - deadlineNanos < 0);
@@ -152,19 +152,19 @@ final class StreamTest {
                     "both have subscribed", () -> group.status("n2").getMetricsOrThrow("stream.subscribers") == 2);
             submit(client, 500, "x".repeat(100));
             for (int i = 1; i <= 500; i++) {
-                assertThat(quick.take(PATIENCE).sequence()).isEqualTo(i);
+                assertThat(quick.take(TIMEOUT).sequence()).isEqualTo(i);
             }
             TestGroup.eventually(
                     "the slow one is left alone",
                     () -> group.status("n2").getMetricsOrThrow("stream.subscribers") == 1);
             submit(client, 10, "more");
-            assertThat(quick.take(PATIENCE).sequence()).isEqualTo(501);
+            assertThat(quick.take(TIMEOUT).sequence()).isEqualTo(501);
 
             long taken = 0;
             StreamEndedException end = null;
             while (end == null) {
                 try {
-                    taken = slow.take(PATIENCE).sequence();
+                    taken = slow.take(TIMEOUT).sequence();
                 } catch (StreamEndedException e) {
                     end = e;
                 }
@@ -217,14 +217,15 @@ final class StreamTest {
                 group.start(victim);
                 submit(client, 10, "after");
                 TestGroup.eventually(
-                        "the victim is level", () -> group.status(victim).getMetricsOrThrow("stream.newest") == 4_210);
+                        "the victim has caught up",
+                        () -> group.status(victim).getMetricsOrThrow("stream.newest") == 4_210);
                 long oldest = (long) group.status(victim).getMetricsOrThrow("stream.oldest");
                 assertThat(oldest).isGreaterThan(201);
                 RawStream raw = RawStream.subscribe(group.config(victim).self().clientAddress(), 150);
                 StreamEnded refused = raw.ended();
                 assertThat(refused.getReason()).isEqualTo(StreamEndReason.STREAM_TOO_OLD);
                 assertThat(refused.getOldestSequence()).isEqualTo(oldest);
-                // The client goes to the others by itself.
+                // The client switches to the other nodes automatically.
                 List<StreamResult> all = take(stream(group, victim, 150), 4_061);
                 assertThat(bytes(all.subList(all.size() - 10, all.size())))
                         .isEqualTo(bytes(take(stream(group, victim, 4_201), 10)));
@@ -268,12 +269,12 @@ final class StreamTest {
                     ResultStream wrong = ResultStream.open(stream(group, "n3", 1))) {
                 submit(client, 10, "fine");
                 for (int i = 1; i <= 10; i++) {
-                    assertThat(wrong.take(PATIENCE).sequence()).isEqualTo(i);
+                    assertThat(wrong.take(TIMEOUT).sequence()).isEqualTo(i);
                 }
                 client.submit(input("differ")).join();
                 StreamEndedException end = null;
                 long inputs = 11;
-                long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+                long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
                 while (end == null) {
                     submit(client, 5, "after"); // the leader's word comes along, now and then
                     inputs += 5;
@@ -299,7 +300,7 @@ final class StreamTest {
     }
 
     private static void snapshot(TestGroup group, String node) throws Exception {
-        try (NodeClient client = NodeClient.connect(group.config(node).self().clientAddress(), "test", PATIENCE)) {
+        try (NodeClient client = NodeClient.connect(group.config(node).self().clientAddress(), "test", TIMEOUT)) {
             client.snapshot().get(30, TimeUnit.SECONDS);
         }
     }
@@ -323,7 +324,7 @@ final class StreamTest {
         try (ResultStream stream = ResultStream.open(options)) {
             List<StreamResult> taken = new ArrayList<>();
             while (taken.size() < count) {
-                StreamResult result = stream.take(PATIENCE);
+                StreamResult result = stream.take(TIMEOUT);
                 assertThat(result).as("%s", stream.lastFailure()).isNotNull();
                 taken.add(result);
             }

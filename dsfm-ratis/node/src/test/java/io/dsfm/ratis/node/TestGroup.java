@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TestGroup implements AutoCloseable {
 
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final Path directory;
     private String name = "test";
@@ -79,7 +79,7 @@ final class TestGroup implements AutoCloseable {
         partition.refusePreVotesAt(node -> reachable().stream()
                 .anyMatch(one -> one.log.isLeader() && !one.config.node().equals(node)));
         if (variantsOfNodes.length == 1) {
-            with(Timeouts.DEFAULT); // nobody can depose it
+            with(Timeouts.DEFAULT); // no other node can depose it
         }
     }
 
@@ -268,7 +268,7 @@ final class TestGroup implements AutoCloseable {
         return members.move(node);
     }
 
-    /** The node has no vote for good, by the configurations of all. */
+    /** All configurations list this node as an observer. */
     TestGroup observedBy(String node) {
         members.makeObserver(node);
         return this;
@@ -297,11 +297,11 @@ final class TestGroup implements AutoCloseable {
 
     /** Follows the leader, as the command line does, if a node refuses because it no longer leads. */
     void change(MemberRequest request) throws Exception {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             HostPort leader = config(awaitLeader()).self().clientAddress();
-            try (NodeClient client = NodeClient.connect(leader, "test", PATIENCE)) {
-                client.changeMember(request).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            try (NodeClient client = NodeClient.connect(leader, "test", TIMEOUT)) {
+                client.changeMember(request).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 return;
             } catch (ExecutionException e) {
                 if (!String.valueOf(e.getMessage()).contains("reason=NOT_LEADER")
@@ -323,14 +323,14 @@ final class TestGroup implements AutoCloseable {
     /** Has a node that leads hand over to another; gives whether it has. */
     boolean transfers(String from, String to) {
         try {
-            node(from).parts().leadership.transfer(to).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            node(from).parts().leadership.transfer(to).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (Exception e) {
             return false;
         }
     }
 
-    /** Gives a node its vote, as soon as it is level. */
+    /** Promotes a learner as soon as it has caught up. */
     void promote(String node) throws Exception {
         eventually(node + " has a vote", () -> {
             try {
@@ -442,7 +442,7 @@ final class TestGroup implements AutoCloseable {
     /** A client that knows of this node only. */
     GroupClient clientOf(String node) {
         List<HostPort> address = List.of(members.get(node).clientAddress());
-        return GroupClient.connect(new ClientOptions(address, name, nextClientId++, 1_024, PATIENCE));
+        return GroupClient.connect(new ClientOptions(address, name, nextClientId++, 1_024, TIMEOUT));
     }
 
     DsfmNode node(String node) {
@@ -459,7 +459,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     GroupClient client(long clientId) {
-        return client(clientId, PATIENCE);
+        return client(clientId, TIMEOUT);
     }
 
     /** One whose requests may take longer. */
@@ -471,14 +471,14 @@ final class TestGroup implements AutoCloseable {
 
     Status status(String node) {
         HostPort address = members.get(node).clientAddress();
-        try (NodeClient client = NodeClient.connect(address, name, clientTls(node), PATIENCE)) {
-            return client.status().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        try (NodeClient client = NodeClient.connect(address, name, clientTls(node), TIMEOUT)) {
+            return client.status().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new AssertionError("no status of " + node, e);
         }
     }
 
-    /** An index that includes every result so far. A result may leave before Ratis advances its commit index. */
+    /** An index that includes every result so far. A result may be released before Ratis advances its commit index. */
     long answeredIndex() {
         Status leader = status(awaitLeader());
         return Math.max(leader.getCommitIndex(), leader.getReleasedIndex());
@@ -525,10 +525,10 @@ final class TestGroup implements AutoCloseable {
 
     /** Waits until {@code condition} holds. */
     static void eventually(String what, BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadlineNanos) {
-                throw new AssertionError("did not come about in " + PATIENCE + ": " + what);
+                throw new AssertionError("did not come about in " + TIMEOUT + ": " + what);
             }
             LockSupport.parkNanos(10_000_000);
         }
@@ -537,8 +537,8 @@ final class TestGroup implements AutoCloseable {
     @Override
     public void close() {
         elections.close();
-        // Whoever leads last, so that it hands over to nobody who is about to go, and the others at once: each waits
-        // for its log.
+        // The leader stops last, so that it does not transfer leadership to a node that is about to stop. The other
+        // nodes stop in parallel, because each waits for its log.
         Map<Boolean, List<DsfmNode>> byRole =
                 nodes.values().stream().collect(Collectors.partitioningBy(DsfmNode::isLeaderReady));
         try {

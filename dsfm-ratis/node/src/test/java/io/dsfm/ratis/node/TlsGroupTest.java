@@ -114,7 +114,7 @@ final class TlsGroupTest {
     private static void submit(TestGroup group) throws Exception {
         NodeConfig config = group.config("n1");
         ClientOptions options = new ClientOptions(
-                        List.of(config.self().clientAddress()), "test", 5, 1_024, TestGroup.PATIENCE)
+                        List.of(config.self().clientAddress()), "test", 5, 1_024, TestGroup.TIMEOUT)
                 .with(ClientTls.of(config, "test"));
         try (GroupClient client = GroupClient.connect(options)) {
             List<CompletableFuture<Result>> submitted = new ArrayList<>();

@@ -108,7 +108,7 @@ final class VersionedDataTest extends VersionedGroup {
             pay(client, 50);
             digest = group.digestsAt(100).get(0);
             try (NodeClient node =
-                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.PATIENCE)) {
+                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
                 long index = group.answeredIndex();
                 backup = BackedUpGroup.receive(node, node.backup(index, true).get(30, TimeUnit.SECONDS));
             }

@@ -42,7 +42,7 @@ abstract class VersionedGroup {
         return group(directory, nodes, LedgerRelease.make(directory.resolve("ledger-2.jar"), 2, rules));
     }
 
-    /** One whose data are there, with the next version from this jar. */
+    /** A node with existing data, with the next version from this jar. */
     TestGroup group(Path data, int nodes, Path jar) {
         InstanceProfile next = PRESENT.from(jar).named("next").asShadow();
         String[] variants = new String[nodes];
@@ -61,7 +61,7 @@ abstract class VersionedGroup {
     static <T> T ask(TestGroup group, String node, Function<NodeClient, CompletableFuture<T>> question)
             throws Exception {
         NodeConfig config = group.config(node);
-        try (NodeClient client = NodeClient.connect(config.self().clientAddress(), "test", TestGroup.PATIENCE)) {
+        try (NodeClient client = NodeClient.connect(config.self().clientAddress(), "test", TestGroup.TIMEOUT)) {
             return question.apply(client).get(30, TimeUnit.SECONDS);
         }
     }

@@ -33,7 +33,7 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An appender of a leader that consists of what an appender asks it for. Its daemon does not run by itself: everything happens in the
+ * An appender of a leader that consists of what an appender asks it for. Its daemon is never started: everything happens in the
  * test's thread, and no heartbeat is due unless it is asked for.
  */
 final class AppenderFixture implements AutoCloseable {
@@ -89,9 +89,9 @@ final class AppenderFixture implements AutoCloseable {
         appender = new PipelinedLogAppender(division, leaderState, follower(), signal);
     }
 
-    /** The same leader begins anew with the follower, of which it knows nothing then. */
+    /** The same leader starts over with the follower, and knows nothing about its log. */
     PipelinedLogAppender beginAnew() {
-        return new PipelinedLogAppender(division, leaderState, follower(), new StickySignal("anew"));
+        return new PipelinedLogAppender(division, leaderState, follower(), new StickySignal("restarted"));
     }
 
     /** The log has so many entries, from 0 on. */
@@ -112,7 +112,7 @@ final class AppenderFixture implements AutoCloseable {
                         .toByteArray());
     }
 
-    /** The follower lacks what comes before a request, and would go on from this entry. */
+    /** The follower lacks what comes before a request, and would continue from this entry. */
     void reject(int request, long nextIndex) {
         answers.get(request)
                 .complete(AppendEntriesReplyProto.newBuilder()

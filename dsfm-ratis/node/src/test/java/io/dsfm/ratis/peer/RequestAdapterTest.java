@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The test's thread is that of the network; while a node stands for election, appending waits for its end. */
+/** The test's thread is that of the network; while a node campaigns, appends wait for the election to end. */
 @Timeout(60)
 final class RequestAdapterTest {
 
@@ -82,7 +82,7 @@ final class RequestAdapterTest {
         timer.shutdownNow();
     }
 
-    /** Ratis says at once that it has them: they came before the link was lost, say. */
+    /** Ratis replies immediately that it has them: they came before the link was lost, say. */
     @Test
     void entriesThatAreInTheLogAlreadyAreConfirmedOnceTheDiskHasThem() throws Exception {
         follow();
@@ -142,7 +142,7 @@ final class RequestAdapterTest {
         assertThat(answer).failsWithin(30, TimeUnit.SECONDS);
     }
 
-    /** No election is under way. */
+    /** No election is in progress. */
     private void follow() {
         electionEnded.countDown();
         role = RaftPeerRole.FOLLOWER;

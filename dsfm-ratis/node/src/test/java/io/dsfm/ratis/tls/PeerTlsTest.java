@@ -130,7 +130,7 @@ final class PeerTlsTest {
         n2.close();
 
         first.await("down n2");
-        first.await("gone n2"); // nobody listens there
+        first.await("gone n2"); // nothing listens there
     }
 
     /** Nothing leaves any more, the last word of TLS neither: it is not waited for, as nothing else is. */

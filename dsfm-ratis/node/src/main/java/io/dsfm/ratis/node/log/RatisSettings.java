@@ -132,7 +132,7 @@ public final class RatisSettings {
     }
 
     /**
-     * Keeps a new division from campaigning until {@link RatisLog#startFirstElection}. A lone voter needs nobody's vote, so
+     * Keeps a new division from campaigning until {@link RatisLog#startFirstElection}. A lone voter needs no other vote, so
      * nothing else stops it from electing itself before elections can be disabled.
      */
     public static void deferFirstElection(RaftProperties properties) {

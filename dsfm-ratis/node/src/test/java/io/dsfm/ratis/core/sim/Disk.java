@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 /** What a node finds again when it starts. */
 final class Disk {
 
-    static final int NOBODY = -1;
+    static final int NO_NODE = -1;
 
     long term = 1;
-    int votedFor = NOBODY;
+    int votedFor = NO_NODE;
     SimSnapshot snapshot = SimSnapshot.INITIAL;
     final SimLog log;
-    /** Written when the node is stopped in order, and taken away when it starts. */
+    /** Written on a graceful shutdown, and cleared at startup. */
     @Nullable
     Watermark stopped = Watermark.NONE;
     /** The last entry that the node has acknowledged, in a mapped file: the death of the process does not lose it. */

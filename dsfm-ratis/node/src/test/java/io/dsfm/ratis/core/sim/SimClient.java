@@ -22,7 +22,7 @@ final class SimClient {
 
     private static final int REQUESTS = 32;
     private static final int WINDOW = 5;
-    private static final int PATIENCE = 14;
+    private static final int IDLE_TICKS_MAX = 14;
 
     private final long clientId;
     private final Simulation simulation;
@@ -30,7 +30,7 @@ final class SimClient {
     private long sessionId;
     private long openings;
     private boolean isOpening;
-    int attached = Disk.NOBODY;
+    int attached = Disk.NO_NODE;
     private int idle;
     /** Of the entry of the newest final answer. */
     private long finalIndex;
@@ -57,30 +57,30 @@ final class SimClient {
         if (!isDone()) {
             isOpening = true;
             openings++;
-            attached = Disk.NOBODY;
+            attached = Disk.NO_NODE;
         }
     }
 
     /** The client has lost its connection, and whatever was on it. */
     void disconnect() {
-        attached = Disk.NOBODY;
+        attached = Disk.NO_NODE;
     }
 
     void act() {
         if (isDone()) {
             return;
         }
-        if (++idle > PATIENCE) {
-            attached = Disk.NOBODY;
+        if (++idle > IDLE_TICKS_MAX) {
+            attached = Disk.NO_NODE;
         }
-        if (attached == Disk.NOBODY) {
+        if (attached == Disk.NO_NODE) {
             attached = simulation.someLeaderOrNode();
             next = first;
             idle = 0;
         }
         SimNode node = simulation.nodes[attached];
         if (node == null || !send(node)) {
-            attached = Disk.NOBODY;
+            attached = Disk.NO_NODE;
         }
     }
 
@@ -142,7 +142,7 @@ final class SimClient {
             }
             case OUT_OF_ORDER -> onOutOfOrder(outcome, newStatus);
             case SESSION_SUPERSEDED -> {
-                // By an opening of its own that came late, since nobody else has its id.
+                // By an opening of its own that came late, since no other client has its id.
                 if (!isOpening && newStatus == FINAL) {
                     reopen();
                 }

@@ -63,7 +63,7 @@ final class SimElection {
         if (preVoteFirst) {
             node.role = Role.PRE_CANDIDATE;
         } else {
-            node.becomeFollower(disk.term + 1, Disk.NOBODY);
+            node.becomeFollower(disk.term + 1, Disk.NO_NODE);
             node.role = Role.CANDIDATE;
             disk.votedFor = node.id;
             knownAtCampaign = disk.trulyKnown;
@@ -74,12 +74,12 @@ final class SimElection {
 
     void onVoteRequest(int from, Wire.VoteRequest request) {
         if (!request.isPreVote() && request.term() > disk.term) {
-            node.becomeFollower(request.term(), Disk.NOBODY);
+            node.becomeFollower(request.term(), Disk.NO_NODE);
         }
         boolean isCurrent = request.isPreVote()
                 ? request.term() > disk.term && node.role != Role.LEADER && ticksWithoutLeader() >= ELECTION_TICKS_MIN
                 : request.term() == disk.term
-                        && (disk.votedFor == Disk.NOBODY || disk.votedFor == from)
+                        && (disk.votedFor == Disk.NO_NODE || disk.votedFor == from)
                         && node.role == Role.FOLLOWER;
         boolean isGranted = isCurrent
                 && node.voters.votes()

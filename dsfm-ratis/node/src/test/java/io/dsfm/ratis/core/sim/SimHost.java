@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a node does with its log: executes it at append on its instances, and lets results leave. */
+/** What a node does with its log: executes it at append on its instances, and releases results. */
 final class SimHost implements ArbiterEffects, EachRelease {
 
     private static final long STALL_TICKS = 12;
@@ -111,7 +111,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         }
     }
 
-    /** A snapshot is in place of the log: the log may go on behind it at once, but it takes its time to load. */
+    /** A snapshot replaces the log. The log may continue after it immediately, but loading it takes time. */
     void onInstalled(SimSnapshot snapshot) {
         loading = snapshot;
         if (!scenario.rules.holdsWhileLoading()) {
@@ -271,7 +271,7 @@ final class SimHost implements ArbiterEffects, EachRelease {
         SimInstance instance = instances[ordinal];
         SimMachine machine = scenario.rebuilt(ordinal);
         instance.rebuild(machine, scenario.rules.replica(machine, node.id), disk.snapshot);
-        // The snapshot may be of entries whose outcomes nobody here has given yet.
+        // The snapshot may include entries that no instance of this node has executed yet.
         if (arbiter.tryReadmit(ordinal, disk.snapshot.position(), truncations)) {
             feed(instance, disk.snapshot.last().index(), tail.newest().index());
         }
@@ -477,7 +477,8 @@ final class SimHost implements ArbiterEffects, EachRelease {
     @Override
     public void confirm(Outcome outcome) {
         checker.onConfirmed(node, outcome);
-        // What was missing when it left may have come since; unless it is gone for good, which the client has to learn.
+        // The missing request may have arrived since the release, unless it is lost permanently, which the client has
+        // to learn.
         if (outcome.kind() != OutcomeKind.OUT_OF_ORDER || checker.isLossPossible()) {
             node.simulation.tell(node.id, outcome, SimClient.FINAL);
         }

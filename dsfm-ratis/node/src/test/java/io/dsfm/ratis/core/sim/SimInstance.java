@@ -91,7 +91,7 @@ final class SimInstance implements OutcomeListener {
     }
 
     /**
-     * All truncations that wait, as one, and those that nobody has noticed yet: a snapshot is followed by the log as it
+     * All truncations that wait, as one, and those that are not detected yet: a snapshot is followed by the log as it
      * is now, and what was to be executed between two truncations may not fit on that.
      */
     private Revert withThoseAfter(Revert first) {
@@ -116,7 +116,7 @@ final class SimInstance implements OutcomeListener {
         if (replica.canRevertTo(revert.toIndex)) {
             replica.revertTo(revert.toIndex);
         } else if (host.snapshot().last().index() > revert.toIndex) {
-            // Others were faster, and the log before their snapshot is gone: this one starts anew from there.
+            // Others were faster, and the log before their snapshot is gone: this one restarts from that snapshot.
             isDead = true;
             out.add(QuarantineReason.OVERTAKEN);
             return;

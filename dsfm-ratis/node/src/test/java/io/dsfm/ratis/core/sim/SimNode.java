@@ -41,7 +41,7 @@ final class SimNode {
     final SimElection election;
 
     Role role = Role.FOLLOWER;
-    int leader = Disk.NOBODY;
+    int leader = Disk.NO_NODE;
     long clock;
     long commitIndex;
     /** Up to here this node's log is that of the leader of this term. */
@@ -141,7 +141,7 @@ final class SimNode {
         voters.follow();
         if (role == Role.LEADER) {
             if (!host.isFit()) {
-                becomeFollower(disk.term, Disk.NOBODY);
+                becomeFollower(disk.term, Disk.NO_NODE);
                 return;
             }
             sendToAll();
@@ -168,7 +168,7 @@ final class SimNode {
             acknowledge(last);
             voters.onExecuted(id, disk.term, last);
             onCover();
-        } else if (leader != Disk.NOBODY && (!last.equals(lastReport) || clock % 4 == 0)) {
+        } else if (leader != Disk.NO_NODE && (!last.equals(lastReport) || clock % 4 == 0)) {
             lastReport = last;
             acknowledge(last);
             simulation.send(id, leader, new Wire.Executed(disk.term, last));
@@ -208,7 +208,7 @@ final class SimNode {
     void becomeFollower(long term, int newLeader) {
         if (term > disk.term) {
             disk.term = term;
-            disk.votedFor = Disk.NOBODY;
+            disk.votedFor = Disk.NO_NODE;
             matchedIndex = 0;
         }
         role = Role.FOLLOWER;
@@ -429,7 +429,7 @@ final class SimNode {
             disk.log.flushedIndex = disk.log.last().index();
             if (role == Role.LEADER) {
                 commitByMajority();
-            } else if (leader != Disk.NOBODY && matchedIndex > 0) {
+            } else if (leader != Disk.NO_NODE && matchedIndex > 0) {
                 // As old as can be: a flush is no sign that the leader was heard.
                 acknowledge(leader, Long.MIN_VALUE / 2);
             }
@@ -465,7 +465,7 @@ final class SimNode {
         }
         boolean isRequestForPreVote = message instanceof Wire.VoteRequest request && request.isPreVote();
         if (message.term() > disk.term && !isRequestForPreVote) {
-            becomeFollower(message.term(), Disk.NOBODY);
+            becomeFollower(message.term(), Disk.NO_NODE);
         }
         if (message instanceof Wire.Append append) {
             onAppend(from, append);

@@ -16,7 +16,7 @@ import java.util.List;
 /**
  * A committed state.
  *
- * @param last the last entry in it, of any kind: where the log goes on
+ * @param last the last entry in it, of any kind: the log continues after it
  * @param executed the last entry in it that was executed
  * @param position the last outcome in it
  * @param sequence the last result in it

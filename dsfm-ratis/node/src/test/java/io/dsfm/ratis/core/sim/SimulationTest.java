@@ -31,7 +31,7 @@ final class SimulationTest {
     /** Where to begin with those that go unnoticed for thousands of seeds: some before the first one that finds them. */
     private static final Map<String, Long> RARE = Map.of(
             "a recovering node writes down only what it has now", 42_000L,
-            "an entry of an older term is covered by itself", 5_000L,
+            "an entry of an older term is covered on its own", 5_000L,
             "what waits leaves as committed while a snapshot is loaded", 4_500L,
             "a node that is stopped before it has flushed says that it forgot nothing", 3_300L,
             "a node forgets the acknowledgement that it wrote down", 2_150L,

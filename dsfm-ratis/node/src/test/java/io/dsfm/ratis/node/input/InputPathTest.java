@@ -35,7 +35,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** How much goes into the log at once. */
+/** The limits on entries and bytes in flight. */
 final class InputPathTest implements LogWriter {
 
     private static final int INPUT_BYTES = 64 << 10;
@@ -85,7 +85,7 @@ final class InputPathTest implements LogWriter {
         return appended;
     }
 
-    /** More than Ratis keeps for a disk that stands still would stop the thread that appends, under the log's lock. */
+    /** More than Ratis keeps for a stalled disk would stop the thread that appends, under the log's lock. */
     @Test
     void theBytesUnderWayAreBoundedWhereAnswersDoNotWaitForTheDisk() {
         InputPath path = path();
@@ -137,7 +137,7 @@ final class InputPathTest implements LogWriter {
         assertThat(path.doWork()).isTrue();
     }
 
-    /** The disk may stand still for a second. */
+    /** The disk may stall for a second. */
     @Test
     void resultsThatDoNotWaitForTheDiskAreNotHeldUpByIt() {
         InputPath path = path();

@@ -148,9 +148,7 @@ final class EntryFeedTest {
             assertThat(feed.next(0, index - 1).batch()).isEqualTo(log.read(index));
             feed.onCommitted(new EntryId(2, index));
         }
-        assertThat(feed.truncations())
-                .as("whoever looked before must not go on")
-                .isEqualTo(1);
+        assertThat(feed.truncations()).as("an earlier reader must not continue").isEqualTo(1);
     }
 
     /** It enters the log while who opens the feed reads that. */

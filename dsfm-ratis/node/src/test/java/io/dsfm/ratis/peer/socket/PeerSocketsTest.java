@@ -244,7 +244,7 @@ final class PeerSocketsTest {
     @Test
     void aNodeThatHasMovedIsAnsweredThoughItsNewAddressIsNotKnown() throws Exception {
         Events events = new Events();
-        try (PeerSockets outdated = start("n1", 0, "n2", 2, new Events()); // where nobody is any more
+        try (PeerSockets outdated = start("n1", 0, "n2", 2, new Events()); // where nothing listens any more
                 PeerSockets moved = start("n2", 1, "n1", 0, events)) {
             assertThat(events.next()).isEqualTo("up n1");
 
@@ -359,7 +359,7 @@ final class PeerSocketsTest {
     private static final class Events implements PeerReceiver {
 
         private final BlockingQueue<String> all = new LinkedBlockingQueue<>();
-        /** In place of one at once. */
+        /** Replaces the immediate reply. */
         private volatile @Nullable CompletableFuture<byte[]> answer;
 
         private String next() throws InterruptedException {

@@ -68,7 +68,7 @@ final class ResultStoreTest {
         assertThat(directory).isEmptyDirectory();
     }
 
-    /** Results that come while a file is forced to the disk must not wait for that: they would be missed. */
+    /** Results that arrive during an fsync must not wait for it: they would be missed. */
     @Test
     void nothingWaitsForAFileThatIsForcedToTheDisk() throws Exception {
         ThreadPoolExecutor forcing = new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
