@@ -28,10 +28,12 @@ final class ReleasedVersionIT {
         Path project = Path.of("../..").toAbsolutePath().normalize();
         Path said = Files.createTempFile("released", ".txt");
         try {
-            Process process = new ProcessBuilder("bash", script.toString(), project.toString())
+            ProcessBuilder command = new ProcessBuilder("bash", script.toString(), project.toString())
                     .redirectErrorStream(true)
-                    .redirectOutput(said.toFile())
-                    .start();
+                    .redirectOutput(said.toFile());
+            // The nodes exit before the optimizing compiler pays off.
+            command.environment().putIfAbsent("DSFM_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+            Process process = command.start();
             assertThat(process.waitFor()).as(() -> check + ": " + read(said)).isZero();
         } finally {
             Files.delete(said);

@@ -51,9 +51,10 @@ final class RealGroupIT {
     /** How soon groups serve again is for campaigns on machines that do nothing else. */
     @Test
     void nothingCommittedIsLostThroughEachKindOfFault() throws Exception {
-        List<RunResult> first = campaign(SEED, Duration.ofSeconds(15), Duration.ofMillis(700));
+        List<RunResult> first =
+                campaign(new CampaignGoal(1, 1, 1, 1), SEED, Duration.ofSeconds(15), Duration.ofMillis(700));
         List<RunResult> failures = !first.isEmpty() && first.stream().allMatch(RealGroupIT::isVacuous)
-                ? campaign(SEED + 1, Duration.ofSeconds(30), FAULT_INTERVAL)
+                ? campaign(goalOf(first), SEED + 1, Duration.ofSeconds(30), FAULT_INTERVAL)
                 : first;
         assertThat(failures)
                 .as(() -> failures.stream()
@@ -62,12 +63,24 @@ final class RealGroupIT {
                 .isEmpty();
     }
 
-    /** Runs one test for each group of faults, and returns the failures. */
-    private static List<RunResult> campaign(long seed, Duration timeLimit, Duration faultInterval) throws Exception {
-        Campaign.Settings settings = new Campaign.Settings(
-                new CampaignGoal(1, 1, 1, 1), LANES, timeLimit, RATE, faultInterval, seed, NODE, STORE);
+    /** Runs one test for each group of faults in the goal, and returns the failures. */
+    private static List<RunResult> campaign(CampaignGoal goal, long seed, Duration timeLimit, Duration faultInterval)
+            throws Exception {
+        Campaign.Settings settings =
+                new Campaign.Settings(goal, LANES, timeLimit, RATE, faultInterval, seed, NODE, STORE);
         return new Campaign(settings, Checker::forWorkload, System.out)
                 .run().stream().filter(run -> !run.isExpected()).toList();
+    }
+
+    /** The goal that repeats these runs of a campaign. A run's first fault belongs to the group that it tests. */
+    private static CampaignGoal goalOf(List<RunResult> runs) {
+        List<FaultKind.Group> groups =
+                runs.stream().map(run -> run.options().faults().get(0).group()).toList();
+        return new CampaignGoal(
+                groups.contains(FaultKind.Group.PROCESSES) ? 1 : 0,
+                groups.contains(FaultKind.Group.LINKS) ? 1 : 0,
+                groups.contains(FaultKind.Group.DISKS) ? 1 : 0,
+                groups.contains(FaultKind.Group.CLOCKS) ? 1 : 0);
     }
 
     /** On a slow machine, restarts can take up a whole short run. Its history is valid but proves nothing, so it is repeated once. */

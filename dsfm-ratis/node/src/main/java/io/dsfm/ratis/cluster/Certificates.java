@@ -32,6 +32,13 @@ public final class Certificates {
     private static final long KEYTOOL_SECONDS = 60;
     private static final int LINE = 64;
 
+    /** The password is no secret, so stretching it would only cost time. */
+    private static final List<String> QUICK_KEYTOOL = List.of(
+            "-J-XX:TieredStopAtLevel=1",
+            "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+            "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+            "-J-Dkeystore.pkcs12.macIterationCount=1");
+
     private final Path directory;
     private final Path store;
 
@@ -128,7 +135,8 @@ public final class Certificates {
     private void keytool(List<String> options) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-        command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-keyalg", "EC", "-groupname", "secp256r1"));
+        command.addAll(QUICK_KEYTOOL);
+        command.addAll(List.of("-genkeypair", "-keyalg", "EC", "-groupname", "secp256r1"));
         command.addAll(List.of("-storetype", "PKCS12", "-keystore", store.toString(), "-storepass", PASSWORD));
         command.addAll(options);
         try {
