@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * -Ddsfm.seed=...} makes it another.
  */
 @Tag("slow")
+@Tag("extended")
 class EngineTestKitTest {
 
     private static final long SEED = Long.getLong("dsfm.seed", 1);
@@ -30,7 +31,6 @@ class EngineTestKitTest {
     private static final int REJECT_CODE_OFFSET = 2;
 
     @Test
-    @Tag("extended")
     void variantsKeepTheContractAndAreOne() {
         TestKitReport report = StateMachineTestKit.discover(MatchingApplication.NAME)
                 .inputs(Commands::new)
