@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Batches inputs into log entries on the leader. Everything that arrives while earlier entries are in flight goes into
- * the next entry, so there is no batching timer, and batches grow with the load. The leader's own inputs go first in an
+ * the next entry, so batches grow with the load; see {@link Pipeline}. The leader's own inputs go first in an
  * entry: see {@link VersionBarrier}, {@link TimerTrigger} and {@link Checkpoints}.
  *
  * <p>Threading: any thread offers inputs and then calls {@link #drain}, which appends inline unless another thread
@@ -56,6 +56,7 @@ public final class InputPath {
     private final LogWriter log;
     private final ExecutionView execution;
     private final LongSupplier logTime;
+    private final LongSupplier nanoClock;
     private final Supplier<Refusal> refusals;
     private final InputPathMetrics metrics;
     private final DutyThread duty;
@@ -70,7 +71,11 @@ public final class InputPath {
     private final InputQueue waiting;
     private final AtomicInteger inFlight = new AtomicInteger();
     private final AtomicLong inFlightBytes = new AtomicLong();
-    private final UnreleasedEntries unreleased;
+    private final Pipeline pipeline;
+    /** When the background thread looks again at inputs that the pipeline has held back. */
+    private volatile long recheckNanos;
+
+    private volatile boolean isRecheckPending;
 
     private long lastTimestampNanos;
 
@@ -95,7 +100,8 @@ public final class InputPath {
             MetricRegistry registry,
             Fatal fatal) {
         this.limits = limits;
-        this.unreleased = new UnreleasedEntries(limits.entriesInFlight());
+        this.pipeline = new Pipeline(limits.entriesInFlight());
+        this.nanoClock = nanoClock;
         this.settings = settings;
         this.keyLimits = keyLimits;
         this.log = log;
@@ -111,7 +117,7 @@ public final class InputPath {
                 "input-path",
                 this::doWork,
                 this::drain,
-                timers::sleepNanos,
+                this::sleepNanos,
                 e -> fatal.onFatal("the input path failed: " + e.getMessage(), e));
     }
 
@@ -187,9 +193,13 @@ public final class InputPath {
         }
     }
 
-    /** Whether inputs are waiting and earlier results may have made room for them. */
+    /**
+     * Accounts for released results, and returns whether inputs are waiting and may have room now. A caller that races
+     * with an append can miss the room, but the appending thread then finds it in its next step.
+     */
     public boolean mayAppend() {
-        return hasWaiting() && unreleased.mayHaveRoom(execution.releasableIndex());
+        pipeline.onReleased(execution.releasableIndex(), nanoClock.getAsLong());
+        return hasWaiting() && !pipeline.isFull();
     }
 
     /** The number of queued inputs. */
@@ -204,6 +214,10 @@ public final class InputPath {
 
     /** Appends at most one entry; returns whether it made progress. */
     boolean doWork() {
+        long nowNanos = nanoClock.getAsLong();
+        if (isRecheckPending && nowNanos - recheckNanos >= 0) {
+            isRecheckPending = false;
+        }
         if (!log.isLeaderReady()) {
             // A new leader keeps its inputs until its first entry is committed.
             boolean isLeader = log.isLeader();
@@ -213,11 +227,15 @@ public final class InputPath {
             }
             return false;
         }
-        if (!hasRoom()) {
+        if (!hasRoom(nowNanos)) {
             return false;
         }
         if (versions.hasRequest()) {
             return versions.tryActivate(input -> append(List.of(input), null));
+        }
+        if (hasWaiting() && pipeline.holdsBack(waiting.size(), waiting.payloadBytes(), nowNanos)) {
+            scheduleRecheck(nowNanos);
+            return false;
         }
         // Read before the barrier, so that an input that arrives in between cannot precede the term's version marker.
         boolean hasClientInputs = hasWaiting();
@@ -235,8 +253,25 @@ public final class InputPath {
         return true;
     }
 
-    private boolean hasRoom() {
-        return unreleased.count(log.term(), execution.releasableIndex()) < limits.entriesInFlight()
+    /** Ends a hold if no release does. At most one recheck is pending, so a hold rarely costs a wake-up. */
+    private void scheduleRecheck(long nowNanos) {
+        if (!isRecheckPending) {
+            recheckNanos = nowNanos + Pipeline.HOLD_NANOS;
+            isRecheckPending = true;
+            duty.signal();
+        }
+    }
+
+    /** How long the background thread may sleep. */
+    long sleepNanos() {
+        long timerNanos = timers.sleepNanos();
+        return isRecheckPending ? Math.min(timerNanos, Pipeline.HOLD_NANOS) : timerNanos;
+    }
+
+    private boolean hasRoom(long nowNanos) {
+        pipeline.onTerm(log.term());
+        pipeline.onReleased(execution.releasableIndex(), nowNanos);
+        return !pipeline.isFull()
                 && inFlight.get() < UNCOMMITTED_ENTRIES_MAX
                 && inFlightBytes.get() < IN_FLIGHT_BYTES_MAX;
     }
@@ -285,12 +320,13 @@ public final class InputPath {
         inFlight.incrementAndGet();
         inFlightBytes.addAndGet(entry.length);
         long before = execution.lastIndex();
+        long startNanos = nanoClock.getAsLong();
         CompletableFuture<LogWriter.Appended> result = log.append(entry, isUrgent);
         result.thenAccept(appended -> onAppended(entry, own, senders, appended));
         execution.onAppendEnded();
         long index = execution.lastIndex();
         if (index > before) {
-            unreleased.add(new EntryId(log.term(), index));
+            pipeline.add(new EntryId(log.term(), index), startNanos);
         }
         return result;
     }

@@ -111,6 +111,10 @@ final class InputQueue {
         }
     }
 
+    synchronized long payloadBytes() {
+        return payloadBytes;
+    }
+
     int size() {
         return size;
     }

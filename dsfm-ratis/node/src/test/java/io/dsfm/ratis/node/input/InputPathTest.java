@@ -137,6 +137,48 @@ final class InputPathTest implements LogWriter {
         assertThat(path.doWork()).isTrue();
     }
 
+    @Test
+    void duringCongestionInputsShareTheEntryAfterTheNextRelease() {
+        InputPath path = congestedPathWithOneEntryInFlight();
+        offer(path, input(101, 1));
+        assertThat(path.doWork()).isFalse();
+        offer(path, input(102, 1));
+        assertThat(path.doWork()).isFalse();
+
+        releasableIndex = lastIndex;
+
+        assertThat(path.mayAppend()).isTrue();
+        assertThat(path.doWork()).isTrue();
+        assertThat(InputBatchCodec.decode(1, 1, lastEntry).inputs()).hasSize(2);
+    }
+
+    @Test
+    void aHoldEndsWithoutARelease() {
+        InputPath path = congestedPathWithOneEntryInFlight();
+        offer(path, input(101, 1));
+        assertThat(path.doWork()).isFalse();
+        assertThat(path.sleepNanos()).isEqualTo(Pipeline.HOLD_NANOS);
+
+        nanos += Pipeline.HOLD_NANOS;
+
+        assertThat(path.doWork()).isTrue();
+        assertThat(path.sleepNanos()).isGreaterThan(Pipeline.HOLD_NANOS);
+    }
+
+    private InputPath congestedPathWithOneEntryInFlight() {
+        InputPath path = path();
+        releasableIndex = lastIndex;
+        for (int number = 1; number <= 20; number++) {
+            offer(path, input(number, 1));
+            assertThat(path.doWork()).isTrue();
+            nanos += number * 1_000L;
+            releasableIndex = lastIndex;
+        }
+        offer(path, input(21, 1));
+        assertThat(path.doWork()).isTrue();
+        return path;
+    }
+
     /** The disk may stall for a second. */
     @Test
     void resultsThatDoNotWaitForTheDiskAreNotHeldUpByIt() {
