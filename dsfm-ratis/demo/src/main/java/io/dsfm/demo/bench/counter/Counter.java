@@ -24,6 +24,9 @@ final class Counter implements StateMachine, Revertible {
 
     private final Fold fold;
     private final Deque<Mark> marks = new ArrayDeque<>();
+    /** Reused, so that the benchmark measures the allocation of the node and not of its application. */
+    private final ByteBuffer reply = ByteBuffer.allocate(2 * Long.BYTES);
+
     private long count;
     private long digest;
 
@@ -42,12 +45,11 @@ final class Counter implements StateMachine, Revertible {
 
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-        ByteBuffer bytes = input.slice();
-        long folded = fold.next(digest, bytes, bytes.remaining() / Long.BYTES);
-        if (bytes.hasRemaining()) {
+        long folded = fold.next(digest, input, input.remaining() / Long.BYTES);
+        if (input.hasRemaining()) {
             long rest = 0;
-            while (bytes.hasRemaining()) {
-                rest = rest << Byte.SIZE | bytes.get() & 0xff;
+            while (input.hasRemaining()) {
+                rest = rest << Byte.SIZE | input.get() & 0xff;
             }
             folded = folded * 31 + rest;
         }
@@ -58,14 +60,11 @@ final class Counter implements StateMachine, Revertible {
 
     @Override
     public byte[] query(ByteBuffer query) {
-        return state();
+        return state().clone();
     }
 
     private byte[] state() {
-        return ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(count)
-                .putLong(digest)
-                .array();
+        return reply.putLong(0, count).putLong(Long.BYTES, digest).array();
     }
 
     @Override
