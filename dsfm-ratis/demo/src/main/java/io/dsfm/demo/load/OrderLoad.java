@@ -73,7 +73,10 @@ public final class OrderLoad implements Trader.Listener {
     public void run(OrderFlow flow, long timeoutNanos) throws IOException, InterruptedException {
         Duration timeout = Duration.ofNanos(timeoutNanos);
         traders.forEach(trader -> trader.listener(this));
-        for (byte[] input = flow.next(); input != null && failure == null; input = flow.next()) {
+        byte[] first = flow.next();
+        heldNanos = System.nanoTime() - latencies.startNanos(); // opening the flow is not the group's latency
+        pace.postpone(heldNanos);
+        for (byte[] input = first; input != null && failure == null; input = flow.next()) {
             long held = gate.pass(submitted);
             pace.postpone(held);
             heldNanos += held;
@@ -161,7 +164,7 @@ public final class OrderLoad implements Trader.Listener {
         return revoked;
     }
 
-    /** The total time for which the gate paused the load. Read after the run. */
+    /** The total time for which the load waited for its flow to open, or for the gate. Read after the run. */
     public long heldNanos() {
         return heldNanos;
     }
