@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /** Generates the requests and tallies their outcomes, to check them against the servers' final state. */
 final class Ledger {
 
+    /** One request in this many always does the work, so that the JIT compiler does not treat it as dead code. */
+    private static final int WORK_WHILE_SKIPPING = 1_000;
+
     private final AtomicLong submitted = new AtomicLong();
     private final LongAdder acknowledged = new LongAdder();
     private final LongAdder unknown = new LongAdder();
@@ -22,7 +25,7 @@ final class Ledger {
     private volatile @Nullable Throwable lastFailure;
     private volatile boolean skipsWork;
 
-    /** Sets whether the following requests skip the service's {@link Work}. */
+    /** Sets whether almost all following requests skip the service's {@link Work}. */
     void skipWork(boolean skips) {
         skipsWork = skips;
     }
@@ -47,7 +50,7 @@ final class Ledger {
         while (request.hasRemaining()) {
             request.putLong(number * 0x9E3779B97F4A7C15L + request.position());
         }
-        if (skipsWork) {
+        if (skipsWork && number % WORK_WHILE_SKIPPING != 0) {
             request.putLong(0, Work.SKIP);
         }
         return request.array();

@@ -51,6 +51,7 @@ public final class AeronSystem implements SystemUnderTest {
     private static final int PORT_ARCHIVE = 4;
 
     private static final Map<String, String> YIELD = Map.of("idle", "yield");
+    private static final Map<String, String> FDATASYNC = Map.of("fileSyncLevel", "1");
     private static final Map<String, String> FSYNC = Map.of("fileSyncLevel", "2");
     private static final Map<String, String> TUNED_ELECTION = Map.of(
             "heartbeatTimeoutMillis",
@@ -74,15 +75,17 @@ public final class AeronSystem implements SystemUnderTest {
         return List.of(
                 Setup.load("sync level 0, yield", "page cache (default)", YIELD).in(Extent.QUICK),
                 Setup.load("sync level 0, backoff (default)", "page cache (default)", Map.of()),
-                Setup.load("sync level 1, yield", "fdatasync", Setup.merge(YIELD, Map.of("fileSyncLevel", "1")))
-                        .in(Extent.ON_REQUEST),
+                Setup.load("sync level 1, yield", "fdatasync", Setup.merge(YIELD, FDATASYNC)),
                 Setup.load("sync level 2, yield", "fsync", Setup.merge(YIELD, FSYNC)),
                 Setup.load("sync level 0, backoff, term length 1m", "page cache (default)", Map.of("termLength", "1m"))
                         .in(Extent.ON_REQUEST),
                 Setup.load("sync level 0, sleep 100 us", "page cache (default)", Map.of("idle", "sleep:100"))
                         .in(Extent.ON_REQUEST),
-                Setup.network("sync level 2, yield", Durability.DISK, Setup.merge(YIELD, FSYNC)),
-                Setup.network("sync level 2, backoff", Durability.DISK, FSYNC),
+                Setup.network("sync level 1, yield", Durability.DISK, Setup.merge(YIELD, FDATASYNC)),
+                Setup.network("sync level 1, backoff", Durability.DISK, FDATASYNC),
+                Setup.network("sync level 2, yield", Durability.DISK, Setup.merge(YIELD, FSYNC))
+                        .in(Extent.ON_REQUEST),
+                Setup.network("sync level 2, backoff", Durability.DISK, FSYNC).in(Extent.ON_REQUEST),
                 Setup.network("sync level 0, yield", Durability.MEMORY, YIELD),
                 Setup.network("sync level 0, backoff", Durability.MEMORY, Map.of()),
                 Setup.failover("heartbeat timeout 10 s (default)", "page cache (default)", Map.of()),

@@ -72,6 +72,8 @@ public final class JGroupsSystem implements SystemUnderTest {
         return List.of(
                 Setup.load("file log", "page cache (default)", Map.of()).in(Extent.QUICK),
                 Setup.load("file log, fsync", "fsync", FSYNC),
+                Setup.load("file log, TCP_NODELAY", "page cache (default)", NO_DELAY),
+                Setup.load("file log, fsync, TCP_NODELAY", "fsync", Setup.merge(FSYNC, NO_DELAY)),
                 Setup.network("file log, fsync", Durability.DISK, FSYNC),
                 Setup.network("file log, fsync, TCP_NODELAY", Durability.DISK, Setup.merge(FSYNC, NO_DELAY)),
                 Setup.network("file log", Durability.MEMORY, Map.of()),

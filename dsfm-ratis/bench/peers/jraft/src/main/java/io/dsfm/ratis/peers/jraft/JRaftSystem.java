@@ -71,8 +71,7 @@ public final class JRaftSystem implements SystemUnderTest {
                 Setup.load("sync", "fsync (default)", Map.of()).in(Extent.QUICK),
                 Setup.load("no sync", "page cache", Map.of("sync", "false")),
                 Setup.network("sync", Durability.DISK, Map.of()),
-                Setup.network("no sync", Durability.MEMORY, Map.of("sync", "false"))
-                        .in(Extent.ON_REQUEST),
+                Setup.network("no sync", Durability.MEMORY, Map.of("sync", "false")),
                 Setup.failover("election 1000-2000 ms (default)", "fsync (default)", Map.of()),
                 Setup.failover("election 150-300 ms", "fsync (default)", TUNED_ELECTION)
                         .in(Extent.QUICK),
