@@ -23,7 +23,7 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --network          latency with a delay between the nodes, none to the client, and a service that takes time
   --delay MICROS     with --network: the one-way delay, 50 to 9999 (default: 250)
   --work MICROS      with --network: the service's CPU time per request, 0 to 9999 (default: 200)
-  --warm-up S        with --network: the warm-up in seconds (default: 20)
+  --warm-up S        with --network: the warm-up in seconds (default: 40)
   --rate N           in these three scenarios: requests per second (default: 5000; garbage collection: 20000; --network: 500)
   --seconds N        in these three scenarios: the duration (default: 300; --stalls: 40, plus its events; --network: 3 per load)
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given

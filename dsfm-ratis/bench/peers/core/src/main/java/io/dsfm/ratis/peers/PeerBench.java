@@ -34,7 +34,7 @@ public final class PeerBench {
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
     private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
     private static final Duration NETWORK_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
-    private static final Duration NETWORK_WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 20));
+    private static final Duration NETWORK_WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 40));
     private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
