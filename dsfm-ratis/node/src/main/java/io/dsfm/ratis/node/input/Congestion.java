@@ -23,9 +23,10 @@ final class Congestion {
 
     /** Records the time from an entry's append to its release. */
     void onLatency(long latencyNanos, long nowNanos) {
-        if (minNanos == Long.MAX_VALUE || nowNanos - periodStartNanos >= PERIOD_NANOS) {
+        long ageNanos = nowNanos - periodStartNanos;
+        if (minNanos == Long.MAX_VALUE || ageNanos >= PERIOD_NANOS) {
             periodStartNanos = nowNanos;
-            previousMinNanos = minNanos;
+            previousMinNanos = ageNanos < 2 * PERIOD_NANOS ? minNanos : Long.MAX_VALUE;
             minNanos = latencyNanos;
         }
         minNanos = Math.min(minNanos, latencyNanos);

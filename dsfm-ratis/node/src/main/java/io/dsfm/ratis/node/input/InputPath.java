@@ -198,8 +198,8 @@ public final class InputPath {
      * with an append can miss the room, but the appending thread then finds it in its next step.
      */
     public boolean mayAppend() {
-        pipeline.onReleased(execution.releasableIndex(), nanoClock.getAsLong());
-        return hasWaiting() && !pipeline.isFull();
+        dropReleased();
+        return hasWaiting() && !pipeline.isFull() && !isHeldBack();
     }
 
     /** The number of queued inputs. */
@@ -214,8 +214,7 @@ public final class InputPath {
 
     /** Appends at most one entry; returns whether it made progress. */
     boolean doWork() {
-        long nowNanos = nanoClock.getAsLong();
-        if (isRecheckPending && nowNanos - recheckNanos >= 0) {
+        if (isRecheckPending && nanoClock.getAsLong() - recheckNanos >= 0) {
             isRecheckPending = false;
         }
         if (!log.isLeaderReady()) {
@@ -227,14 +226,13 @@ public final class InputPath {
             }
             return false;
         }
-        if (!hasRoom(nowNanos)) {
+        if (!hasRoom()) {
             return false;
         }
         if (versions.hasRequest()) {
             return versions.tryActivate(input -> append(List.of(input), null));
         }
-        if (hasWaiting() && pipeline.holdsBack(waiting.size(), waiting.payloadBytes(), nowNanos)) {
-            scheduleRecheck(nowNanos);
+        if (hasWaiting() && isHeldBack()) {
             return false;
         }
         // Read before the barrier, so that an input that arrives in between cannot precede the term's version marker.
@@ -253,13 +251,20 @@ public final class InputPath {
         return true;
     }
 
-    /** Ends a hold if no release does. At most one recheck is pending, so a hold rarely costs a wake-up. */
-    private void scheduleRecheck(long nowNanos) {
-        if (!isRecheckPending) {
+    /**
+     * Whether the waiting inputs are too few for an entry. If so, schedules a recheck in case no release follows. At most one
+     * recheck is pending, so a hold rarely costs a wake-up.
+     */
+    private boolean isHeldBack() {
+        long nowNanos = nanoClock.getAsLong();
+        boolean isHeld = pipeline.holdsBack(waiting.size(), waiting.payloadBytes(), nowNanos)
+                && !timers.isDue(execution.progress());
+        if (isHeld && !isRecheckPending) {
             recheckNanos = nowNanos + Pipeline.HOLD_NANOS;
             isRecheckPending = true;
             duty.signal();
         }
+        return isHeld;
     }
 
     /** How long the background thread may sleep. */
@@ -268,12 +273,17 @@ public final class InputPath {
         return isRecheckPending ? Math.min(timerNanos, Pipeline.HOLD_NANOS) : timerNanos;
     }
 
-    private boolean hasRoom(long nowNanos) {
+    private boolean hasRoom() {
         pipeline.onTerm(log.term());
-        pipeline.onReleased(execution.releasableIndex(), nowNanos);
+        dropReleased();
         return !pipeline.isFull()
                 && inFlight.get() < UNCOMMITTED_ENTRIES_MAX
                 && inFlightBytes.get() < IN_FLIGHT_BYTES_MAX;
+    }
+
+    private void dropReleased() {
+        long index = execution.releasableIndex();
+        pipeline.onReleased(index, nanoClock.getAsLong()); // read second, so that no latency comes out too short
     }
 
     private boolean hasWaiting() {

@@ -138,12 +138,13 @@ final class InputPathTest implements LogWriter {
     }
 
     @Test
-    void duringCongestionInputsShareTheEntryAfterTheNextRelease() {
+    void duringCongestionInputsShareAnEntryOnceNoneIsInFlight() {
         InputPath path = congestedPathWithOneEntryInFlight();
         offer(path, input(101, 1));
         assertThat(path.doWork()).isFalse();
         offer(path, input(102, 1));
         assertThat(path.doWork()).isFalse();
+        assertThat(path.mayAppend()).isFalse();
 
         releasableIndex = lastIndex;
 
@@ -163,6 +164,17 @@ final class InputPathTest implements LogWriter {
 
         assertThat(path.doWork()).isTrue();
         assertThat(path.sleepNanos()).isGreaterThan(Pipeline.HOLD_NANOS);
+    }
+
+    @Test
+    void aDueTimerEndsAHold() {
+        InputPath path = congestedPathWithOneEntryInFlight();
+        offer(path, input(101, 1));
+        assertThat(path.doWork()).isFalse();
+
+        mostAdvanced = new Progress(1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, KeyUsage.NONE, Versions.ANY);
+
+        assertThat(path.doWork()).isTrue();
     }
 
     private InputPath congestedPathWithOneEntryInFlight() {

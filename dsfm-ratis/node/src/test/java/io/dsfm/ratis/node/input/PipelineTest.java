@@ -102,6 +102,15 @@ class PipelineTest {
         assertThat(holdsBackOneInput()).isFalse();
     }
 
+    @Test
+    void theMinimumExpiresWhileTheGroupIsIdle() {
+        replicate(1, MILLISECOND);
+        nanos += 2 * Congestion.PERIOD_NANOS;
+        replicate(20, 10 * MILLISECOND);
+        append();
+        assertThat(holdsBackOneInput()).isFalse();
+    }
+
     private void congest() {
         replicate(1, MILLISECOND);
         replicate(20, 3 * MILLISECOND);
