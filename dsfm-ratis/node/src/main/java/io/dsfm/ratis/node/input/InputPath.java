@@ -50,7 +50,6 @@ public final class InputPath {
     /** How long shutdown waits for an append that is blocked on the disk. */
     private static final long STOP_NANOS = 10_000_000_000L;
 
-    private final NodeConfig.Limits limits;
     private final Settings settings;
     private final KeyLimits keyLimits;
     private final LogWriter log;
@@ -99,7 +98,6 @@ public final class InputPath {
             Supplier<Refusal> refusals,
             MetricRegistry registry,
             Fatal fatal) {
-        this.limits = limits;
         this.pipeline = new Pipeline(limits.entriesInFlight());
         this.nanoClock = nanoClock;
         this.settings = settings;
