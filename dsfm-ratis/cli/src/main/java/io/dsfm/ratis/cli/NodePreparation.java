@@ -36,11 +36,11 @@ final class NodePreparation {
      */
     private static final Duration TRAINING_LOAD = Duration.ofSeconds(10);
 
-    /** How long a warm-up sends requests if it runs before the node starts, when it competes with nothing. */
+    /** The shortest period of load in a warm-up before the node starts, when it competes with nothing. */
     private static final Duration FIRST_LOAD = Duration.ofSeconds(1);
 
     /** Bounds the delay of a node's start on an overloaded machine. */
-    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(30);
 
     private NodePreparation() {}
 

@@ -64,6 +64,9 @@ public final class WarmUp {
     /** The number of unpipelined requests after each full window during a period of load. */
     private static final int SINGLE_INPUTS = 20;
 
+    /** A period of load makes at least this many log entries, which is above the first JIT compiler's threshold. */
+    private static final int MIN_ENTRIES = 300;
+
     private static final int INPUT_BYTES = 32;
     /** On an overloaded machine, a cold JVM has needed more than 5 s for its first election. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -290,12 +293,21 @@ public final class WarmUp {
 
     /** Alternates between full windows and single requests, to resemble real workloads. */
     private void sendLoad(GroupClient client) throws InterruptedException, ExecutionException, TimeoutException {
+        if (load.isZero()) {
+            return;
+        }
         long endNanos = System.nanoTime() + load.toNanos();
+        sendOneByOne(client, MIN_ENTRIES);
         while (System.nanoTime() - endNanos < 0) {
             await(submit(client, INPUTS_PER_ROUND));
-            for (int i = 0; i < SINGLE_INPUTS; i++) {
-                await(submit(client, 1));
-            }
+            sendOneByOne(client, SINGLE_INPUTS);
+        }
+    }
+
+    private static void sendOneByOne(GroupClient client, int inputs)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        for (int i = 0; i < inputs; i++) {
+            await(submit(client, 1));
         }
     }
 
