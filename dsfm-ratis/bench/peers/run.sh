@@ -23,10 +23,10 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --network          latency with a delay between the nodes, none to the client, and a service that takes time
   --delay MICROS     with --network: the one-way delay, 50 to 9999 (default: 250)
   --work MICROS      with --network: the service's CPU time per request, 0 to 9999 (default: 200)
-  --warm-up S        with --network: the warm-up in seconds (default: 40)
   --rate N           in these three scenarios: requests per second (default: 5000; garbage collection: 20000; --network: 500)
   --seconds N        in these three scenarios: the duration (default: 300; --stalls: 40, plus its events; --network: 3 per load)
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
+  --warm-up S        the seconds of load before the measurements (default: 28; --network: 40)
   --repeat N         run everything N times
   --failover-rate N  requests per second while the leader is killed (default: 500; quick: 100)
   --kills N          leader kills per failover setup (default: 5; quick: 1)
@@ -51,7 +51,7 @@ root=${here%/dsfm-ratis/bench/peers}
 java=${BENCH_JAVA:-java}
 results=$here/target/results.jsonl
 action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' scenario_option=''
-delay=250 work=200 network_option=''
+delay=250 work=200 network_option='' warm_up=''
 systems=() properties=() isolate=()
 while (($#)); do
     case $1 in
@@ -71,7 +71,7 @@ while (($#)); do
         --delay) delay=$2 network_option=$1 && shift ;;
         --work) work=$2 network_option=$1 && shift ;;
         --rate | --seconds) properties+=("-Dbench.${1#--}=$2") && scenario_option=$1 && shift ;;
-        --warm-up) properties+=("-Dbench.warm-up=$2") && network_option=$1 && shift ;;
+        --warm-up) properties+=("-Dbench.warm-up=$2") && warm_up=$2 && shift ;;
         --kills) properties+=("-Dbench.kills=$2") && shift ;;
         --setups) setups=$2 && shift ;;
         --repeat) repeat=$2 && shift ;;
@@ -88,6 +88,7 @@ while (($#)); do
 done
 [[ -z $state || $mode == operations || $mode == stalls ]] || fail "--state needs --operations or --stalls"
 [[ -z $network_option || $mode == network ]] || fail "$network_option needs --network"
+[[ -z $warm_up || $mode == full || $mode == network ]] || fail "--warm-up cannot be combined with --$mode"
 case $mode in
     network) accepted=("${ALL_SYSTEMS[@]}") state=0 ;;
     operations) accepted=("${OPERATED_SYSTEMS[@]}") state=${state:-256} ;;

@@ -31,6 +31,8 @@ public final class PeerBench {
 
     private static final List<Integer> WINDOWS = List.of(64, 256, 1024);
     private static final List<Integer> RATES = List.of(1_000, 5_000, 10_000, 20_000);
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 28));
+    private static final Duration QUICK_WARM_UP = Duration.ofSeconds(5);
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
     private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
     private static final Duration NETWORK_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
@@ -174,8 +176,9 @@ public final class PeerBench {
     }
 
     private void measureLoad(LoadGenerator generator) throws Exception {
-        generator.closedLoop(256, seconds(4, 25)); // warm-up
-        generator.closedLoop(1, seconds(1, 3));
+        Duration ninth = (isQuick ? QUICK_WARM_UP : WARM_UP).dividedBy(9);
+        generator.closedLoop(256, ninth.multipliedBy(8));
+        generator.closedLoop(1, ninth);
 
         MachineUse beforeIdle = MachineUse.now();
         TimeUnit.SECONDS.sleep(2);
