@@ -26,7 +26,7 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --rate N           in these three scenarios: requests per second (default: 5000; garbage collection: 20000; --network: 500)
   --seconds N        in these three scenarios: the duration (default: 300; --stalls: 40, plus its events; --network: 3 per load)
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
-  --warm-up S        the seconds of load before the measurements (default: 28; --network: 40)
+  --warm-up S        the warm-up in seconds, except for failover setups (default: 28; --network: 40)
   --repeat N         run everything N times
   --failover-rate N  requests per second while the leader is killed (default: 500; quick: 100)
   --kills N          leader kills per failover setup (default: 5; quick: 1)

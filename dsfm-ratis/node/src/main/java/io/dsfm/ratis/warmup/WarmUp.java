@@ -291,7 +291,7 @@ public final class WarmUp {
         return System.nanoTime() - startNanos < limit.toNanos();
     }
 
-    /** Alternates between full windows and single requests, to resemble real workloads. */
+    /** Makes {@link #MIN_ENTRIES} entries. In the time that remains, alternates full windows and single requests. */
     private void sendLoad(GroupClient client) throws InterruptedException, ExecutionException, TimeoutException {
         if (load.isZero()) {
             return;
