@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
+import io.dsfm.ratis.node.log.AdminRequest;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.node.membership.Members;
@@ -13,7 +14,6 @@ import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
-import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +21,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
@@ -193,17 +192,12 @@ public final class Leadership {
                 RaftPeerId.valueOf(node),
                 Math.min(timeoutMillis, TRANSFER_TIMEOUT_MILLIS));
         lifecycle.beginTransfer();
-        CompletableFuture<RaftClientReply> transferred;
-        try {
-            transferred = log.server().transferLeadershipAsync(request);
-        } catch (IOException e) {
-            transferred = CompletableFuture.failedFuture(e);
-        }
-        return transferred.handle((reply, failure) -> {
+        CompletableFuture<Void> transferred =
+                AdminRequest.send(() -> log.server().transferLeadershipAsync(request));
+        return transferred.handle((done, failure) -> {
             lifecycle.endTransfer();
-            Throwable exception = failure != null ? failure : reply.getException();
-            if (exception != null) {
-                throw explain("leadership transfer to " + node + " failed", exception);
+            if (failure != null) {
+                throw explain("leadership transfer to " + node + " failed", failure);
             }
             return null;
         });

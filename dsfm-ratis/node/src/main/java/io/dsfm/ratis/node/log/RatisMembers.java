@@ -3,13 +3,11 @@ package io.dsfm.ratis.node.log;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -161,15 +159,7 @@ public final class RatisMembers {
                         .setServersInNewConf(peers(voters, priority))
                         .setListenersInNewConf(peers(observers, priority))
                         .build());
-        try {
-            return log.server().setConfigurationAsync(request).thenAccept(reply -> {
-                if (reply.getException() != null) {
-                    throw new CompletionException(reply.getException());
-                }
-            });
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return AdminRequest.send(() -> log.server().setConfigurationAsync(request));
     }
 
     private static List<RaftPeer> peers(List<Member> members, int priority) {
