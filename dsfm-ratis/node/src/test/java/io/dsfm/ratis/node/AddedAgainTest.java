@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -102,7 +101,7 @@ final class AddedAgainTest {
             group.promote("n2");
             TestGroup.eventually("n2 leads", () -> leadsInstead(group, "n2", "n1"));
             removeAndEmpty(group, "n1");
-            CompletableFuture<Void> added = beginToAdd(group, "n1");
+            PendingAdd added = beginToAdd(group, "n1");
             assertThat(RatisMembers.of(log(group, "n1")).votersNext()).containsExactly("n1");
             restart(group, "n1", isRestarted);
 
@@ -110,7 +109,7 @@ final class AddedAgainTest {
 
             assertThat(log(group, "n1").isLeader()).isFalse();
             group.heal("n1");
-            added.get(60, TimeUnit.SECONDS);
+            added.awaitAdded();
             group.promote("n1");
             assertHasVote(group, "n1");
         }
@@ -123,10 +122,10 @@ final class AddedAgainTest {
                 TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             submitMuch(group);
             group.join("n4", "plain");
-            CompletableFuture<Void> added = beginToAdd(group, "n4");
+            PendingAdd added = beginToAdd(group, "n4");
             restart(group, "n4", true);
             group.heal("n4");
-            added.get(60, TimeUnit.SECONDS);
+            added.awaitAdded();
             TestGroup.eventually(
                     "it knows", () -> RatisMembers.of(log(group, "n4")).willHave("n4"));
 
@@ -168,24 +167,9 @@ final class AddedAgainTest {
     }
 
     /** Returns when the new node is cut off, with the first entries of the log. */
-    private static CompletableFuture<Void> beginToAdd(TestGroup group, String node) {
+    private static PendingAdd beginToAdd(TestGroup group, String node) {
         group.partition().isolateWithFirstEntries(node);
-        AtomicReference<CompletableFuture<Void>> added = new AtomicReference<>(add(group, node));
-        TestGroup.eventually("it has the beginning of the log", () -> {
-            if (added.get().isCompletedExceptionally()) {
-                added.set(add(group, node)); // another node leads by now
-            }
-            return log(group, node).lastEntry().index() > 0;
-        });
-        return added.get();
-    }
-
-    private static CompletableFuture<Void> add(TestGroup group, String node) {
-        return group.node(group.awaitLeader())
-                .parts()
-                .peers
-                .changes()
-                .add(group.config(node).self());
+        return new PendingAdd(group, node).awaitFirstEntries();
     }
 
     private static void restart(TestGroup group, String node, boolean isRestarted) throws Exception {

@@ -19,7 +19,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -129,13 +128,8 @@ final class MemberChangesTest {
             }
             group.digestsAt(1); // all have caught up
             others.subList(1, 4).forEach(group::isolate);
-            CompletableFuture<Void> change = CompletableFuture.runAsync(() -> {
-                try {
-                    group.change(MemberAction.REMOVE_MEMBER, removed);
-                } catch (Exception e) {
-                    throw new CompletionException(e);
-                }
-            });
+            CompletableFuture<Void> change =
+                    group.node(leader).parts().peers.changes().remove(removed);
             TestGroup.eventually(
                     "it knows that it is to go",
                     () -> RatisMembers.of(group.node(removed).parts().log).areVotersChanging());
@@ -145,7 +139,7 @@ final class MemberChangesTest {
             assertThatThrownBy(node::awaitTermination)
                     .isInstanceOf(NodeFailedException.class)
                     .hasMessageContaining("restart the node, its data is intact");
-            assertThat(change).isCompletedExceptionally();
+            assertThat(change).isNotCompleted();
             group.heal();
 
             group.stop(removed);
@@ -238,12 +232,12 @@ final class MemberChangesTest {
         try (TestGroup group =
                 TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             submitMuch(group);
-            CompletableFuture<Void> added = beginToAdd(group, "n4");
+            PendingAdd added = beginToAdd(group, "n4");
             group.isolate("n4");
             group.stop("n4");
             group.heal("n4");
             group.joinAgain("n4");
-            added.get(60, TimeUnit.SECONDS);
+            added.awaitAdded();
             group.promote("n4");
 
             String leader = group.awaitLeader();
@@ -262,12 +256,12 @@ final class MemberChangesTest {
                 TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
             submitMuch(group);
             group.partition().isolateWithFirstEntries("n4");
-            CompletableFuture<Void> added = beginToAdd(group, "n4");
+            PendingAdd added = beginToAdd(group, "n4");
             group.partition().leaveUnsure("n4");
             group.stop("n4");
             group.heal("n4");
             group.joinAgain("n4");
-            added.get(60, TimeUnit.SECONDS);
+            added.awaitAdded();
             EntryId last = group.node(group.awaitLeader()).parts().log.lastEntry();
             TestGroup.eventually(
                     "it has the log",
@@ -294,13 +288,13 @@ final class MemberChangesTest {
             group.change(MemberAction.REMOVE_MEMBER, "n5"); // the group's own list of members counts from now on
             submitMuch(group);
             String first = group.awaitLeader();
-            beginToAdd(group, "n4");
+            PendingAdd added = beginToAdd(group, "n4");
             group.isolate("n4");
             group.stop(first);
             group.awaitLeader();
             group.heal("n4");
 
-            TestGroup.eventually("n4 is a member", () -> isMemberOrAdded(group, "n4"));
+            added.awaitAdded();
             group.change(MemberAction.REMOVE_MEMBER, first); // with it away, n4 would not get its vote
             group.promote("n4");
         }
@@ -316,27 +310,9 @@ final class MemberChangesTest {
     }
 
     /** Returns when the new node has got a part of the log. */
-    private static CompletableFuture<Void> beginToAdd(TestGroup group, String node) throws Exception {
+    private static PendingAdd beginToAdd(TestGroup group, String node) throws Exception {
         group.join(node, "plain");
-        MemberChanges changes = group.node(group.awaitLeader()).parts().peers.changes();
-        CompletableFuture<Void> added = changes.add(group.config(node).self());
-        TestGroup.eventually(
-                "it gets the log",
-                () -> group.node(node).parts().log.lastEntry().index() > 0);
-        return added;
-    }
-
-    private static boolean isMemberOrAdded(TestGroup group, String node) {
-        try {
-            boolean isMember = group.status(group.awaitLeader()).getMembersList().stream()
-                    .anyMatch(member -> member.getNode().equals(node));
-            if (!isMember) {
-                group.change(MemberAction.ADD_MEMBER, node);
-            }
-            return true;
-        } catch (Exception e) {
-            return false; // the first leader's change may still be in progress
-        }
+        return new PendingAdd(group, node).awaitFirstEntries();
     }
 
     /** The log that it gets names it as one that votes, and comes in several requests, so that Ratis takes it for one. */

@@ -43,6 +43,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,10 @@ import org.jspecify.annotations.Nullable;
 final class TestGroup implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final Pattern LEADER_CHANGED =
+            Pattern.compile("reason=NOT_LEADER|the leader is not ready|is not the leader|an earlier leader began");
+    private static final Pattern ALREADY_CHANGED = Pattern.compile("is already a (member|voter)|no such member");
 
     private final Path directory;
     private String name = "test";
@@ -295,19 +300,24 @@ final class TestGroup implements AutoCloseable {
                 .build());
     }
 
-    /** Follows the leader, as the command line does, if a node refuses because it no longer leads. */
+    /** Repeats the request on the next leader, as the command line does, if the leader changes. */
     void change(MemberRequest request) throws Exception {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
+        boolean mayHaveChanged = false;
         while (true) {
             HostPort leader = config(awaitLeader()).self().clientAddress();
             try (NodeClient client = NodeClient.connect(leader, "test", TIMEOUT)) {
                 client.changeMember(request).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 return;
             } catch (ExecutionException e) {
-                if (!String.valueOf(e.getMessage()).contains("reason=NOT_LEADER")
-                        || System.nanoTime() - deadlineNanos > 0) {
+                String why = String.valueOf(e.getMessage());
+                if (mayHaveChanged && ALREADY_CHANGED.matcher(why).find()) {
+                    return;
+                }
+                if (!LEADER_CHANGED.matcher(why).find() || System.nanoTime() - deadlineNanos > 0) {
                     throw e;
                 }
+                mayHaveChanged |= why.contains("it is not certain");
             }
         }
     }
