@@ -159,7 +159,7 @@ final class AddedAgainTest {
 
     /** Afterwards the node runs again as a new one, with an empty directory. */
     private void removeAndEmpty(TestGroup group, String member) throws Exception {
-        group.change(MemberAction.REMOVE_MEMBER, member);
+        group.remove(member);
         group.node(member).awaitTermination();
         group.stop(member);
         FileTree.delete(directory.resolve(member));

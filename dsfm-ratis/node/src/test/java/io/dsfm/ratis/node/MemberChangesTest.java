@@ -326,7 +326,7 @@ final class MemberChangesTest {
                 client.submit(large).get(30, TimeUnit.SECONDS);
             }
             String former = group.othersThan(group.awaitLeader()).get(0);
-            group.change(MemberAction.REMOVE_MEMBER, former);
+            group.remove(former);
             group.node(former).awaitTermination();
             group.stop(former);
             FileTree.delete(directory.resolve(former));

@@ -35,12 +35,12 @@ final class PendingAdd {
     }
 
     private boolean isAdded() {
-        if (!attempt.isDone()) {
-            return false;
-        }
-        if (!attempt.isCompletedExceptionally() || leader.log.isLeader() && leader.log.term() == term) {
-            attempt.join();
-            return true;
+        boolean isDone = attempt.isDone(); // read first: the leader steps down before the attempt fails
+        if (leader.log.isLeader() && leader.log.term() == term) {
+            if (isDone) {
+                attempt.join();
+            }
+            return isDone;
         }
         RatisMembers members = RatisMembers.of(group.node(group.awaitLeader()).parts().log);
         if (!members.areInForce()) {

@@ -275,7 +275,7 @@ final class ProcessInstanceTest {
                 GroupClient client = group.client()) {
             Set<Long> processes = new HashSet<>();
             int rounds = 0;
-            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(240); // filling a heap takes CPU time
             while (processes.size() < 3 && System.nanoTime() < endNanos) {
                 submit(client, "x".repeat(2_000), 500);
                 rounds++;

@@ -353,6 +353,22 @@ final class TestGroup implements AutoCloseable {
         });
     }
 
+    /** Removes a running follower, which may have been elected since the test chose it. */
+    void remove(String node) {
+        eventually(node + " is removed", () -> {
+            try {
+                change(MemberAction.REMOVE_MEMBER, node);
+                return true;
+            } catch (Exception e) {
+                if (!String.valueOf(e.getMessage()).contains(node + " is the leader")) {
+                    throw new AssertionError(e);
+                }
+                transfers(node, othersThan(node).get(0));
+                return false;
+            }
+        });
+    }
+
     /** Starts those of these that do not run. */
     void startAllOf(String... ids) throws Exception {
         elections.lock.lock();
