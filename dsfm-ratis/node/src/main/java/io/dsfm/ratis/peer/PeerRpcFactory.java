@@ -1,5 +1,8 @@
 package io.dsfm.ratis.peer;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
@@ -13,6 +16,8 @@ final class PeerRpcFactory implements ServerFactory {
 
     private final PeerRpcType type;
     private final PeerWiring wiring;
+    /** For each follower, the leadership for which its latest appender was created. */
+    private final Map<RaftPeerId, LeaderState> leaderships = new ConcurrentHashMap<>();
 
     PeerRpcFactory(PeerRpcType type, PeerWiring wiring) {
         this.type = type;
@@ -31,6 +36,9 @@ final class PeerRpcFactory implements ServerFactory {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-        return new PipelinedLogAppender(server, state, follower);
+        boolean isFirst = !state.equals(leaderships.put(follower.getId(), state));
+        return isFirst && PlaceholderAppender.isListedTwice(server.getRaftConf(), follower.getId())
+                ? new PlaceholderAppender(server, state, follower)
+                : new PipelinedLogAppender(server, state, follower);
     }
 }

@@ -52,6 +52,11 @@ final class Partition {
         surrounded.put(node, around);
     }
 
+    /** Ends {@link #surroundAppends} on all nodes. */
+    void clearSurroundings() {
+        surrounded.clear();
+    }
+
     /** No entries of this leader reach the node, though all else does. */
     void withhold(String leader, String node) {
         lacking.put(node, leader);

@@ -308,6 +308,9 @@ public final class MembershipTracker {
     private void updateElections(RatisMembers configuration, MemberList list) {
         boolean hasVote = join.isNew() ? list.voterIds().contains(self) : !list.isObserver(self);
         hasVote &= !join.isAlone() || join.isParticipating(); // an empty lone voter would elect itself
+        // If elected during its own promotion, this node would count as its own follower, one that never replies.
+        hasVote &= !configuration.areVotersChanging()
+                || configuration.votersInForce().contains(self);
         setElectionsEnabled(
                 hasVote || configuration.isListener()); // a listener never campaigns, and must be able to once promoted
     }

@@ -1,0 +1,182 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.LedgerMachine.input;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.config.NodeConfig.Release;
+import io.dsfm.ratis.node.log.RatisLog;
+import io.dsfm.ratis.node.log.RatisMembers;
+import io.dsfm.ratis.proto.MemberAction;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The leader is lost during a membership change, while the newest configuration is a joint one. */
+@Tag("slow")
+@Timeout(180)
+final class InterruptedChangeTest {
+
+    private static final String NEW = "new";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void theNextLeaderCompletesThePromotion() throws Exception {
+        try (TestGroup group = start(4)) {
+            add(group);
+            String first = beginPromotion(group);
+
+            group.isolate(first);
+            group.partition().clearSurroundings();
+
+            String next = group.awaitLeaderOtherThan(first);
+            assertServes(group, next);
+            assertThat(group.voters(next)).hasSize(5).contains(NEW);
+            assertThat(log(group, next).division().getInfo().getFollowerNextIndices())
+                    .as("one appender per follower")
+                    .hasSize(4);
+            group.lead(NEW);
+        }
+    }
+
+    /** Each list is the voters or the learners after the change. */
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "remove a voter,   n1 n2 n3,    new",
+        "remove a learner, n1 n2 n3 n4, ''",
+        "move a member,    n1 n2 n3 n4, new"
+    })
+    void theNextLeaderCompletesOtherChanges(String what, String voters, String learners) throws Exception {
+        try (TestGroup group = start(4)) {
+            add(group);
+            group.lead("n1");
+            begin(group, now -> now.describe(members(group, voters), members(group, learners)));
+
+            group.isolate("n1");
+            group.partition().clearSurroundings();
+
+            String next = group.awaitLeaderOtherThan("n1");
+            assertServes(group, next);
+            assertThat(group.voters(next)).containsExactly(voters.split(" ", -1));
+            assertThat(RatisMembers.of(log(group, next)).willHave(NEW)).isEqualTo(learners.equals(NEW));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aRestartedGroupCompletesThePromotion(int voters) throws Exception {
+        try (TestGroup group = start(voters)) {
+            add(group);
+            String first = beginPromotion(group);
+
+            group.isolate(first); // so that it cannot transfer leadership
+            group.stop(first);
+            group.othersThan(first).forEach(group::stop);
+            group.partition().clearSurroundings();
+            group.heal();
+            group.start();
+
+            String next = group.awaitLeader();
+            assertServes(group, next);
+            assertThat(group.voters(next)).hasSize(voters + 1).contains(NEW);
+        }
+    }
+
+    /** Ratis would count such a leader twice: as itself, and as a follower that never acknowledges anything. */
+    @Test
+    void theNewNodeDoesNotCampaignUntilThePromotionIsComplete() throws Exception {
+        try (TestGroup group = start(3)) {
+            addWithRestart(group);
+            String leader = beginPromotion(group);
+            TestGroup.eventually("it has noticed", () -> group.voters(NEW).contains(NEW));
+            RatisLog log = log(group, NEW);
+            assertThat(RatisMembers.of(log).isListener()).isFalse();
+            long term = log.term();
+
+            log.startElection(leader);
+
+            assertThat(log.term()).isEqualTo(term);
+        }
+    }
+
+    private TestGroup start(int voters) throws Exception {
+        TestGroup group =
+                new TestGroup(directory, Collections.nCopies(voters, "plain").toArray(String[]::new));
+        return group.with(Release.COVERED).start();
+    }
+
+    private static void add(TestGroup group) throws Exception {
+        group.join(NEW, "plain");
+        group.change(MemberAction.ADD_MEMBER, NEW);
+    }
+
+    /** Ratis runs a node as a follower, not as a listener, if it restarts before its log lists it. */
+    private static void addWithRestart(TestGroup group) throws Exception {
+        try (GroupClient client = group.client()) {
+            for (int i = 0; i < 120; i++) { // more than the 4 MiB of one request
+                client.submit(input("x".repeat(50_000))).get(30, TimeUnit.SECONDS);
+            }
+        }
+        group.join(NEW, "plain");
+        group.partition().isolateWithFirstEntries(NEW);
+        PendingAdd added = new PendingAdd(group, NEW).awaitFirstEntries();
+        group.stop(NEW);
+        group.start(NEW);
+        group.heal(NEW);
+        added.awaitAdded();
+        TestGroup.eventually("it has started", () -> log(group, NEW).isStarted());
+    }
+
+    private static String beginPromotion(TestGroup group) {
+        return begin(group, members -> members.change(group.config(NEW).members(), List.of()));
+    }
+
+    /** Leaves the nodes in joint consensus, because the leader gets no acknowledgements. Returns the leader. */
+    private static String begin(TestGroup group, Function<RatisMembers, CompletableFuture<Void>> change) {
+        group.awaitCaughtUp();
+        String leader = group.awaitLeader();
+        for (String follower : group.othersThan(leader)) {
+            group.partition()
+                    .surroundAppends(follower, append -> append.get().thenCompose(reply -> new CompletableFuture<>()));
+        }
+        CompletableFuture<Void> unused = change.apply(RatisMembers.of(log(group, leader)));
+        for (String follower : group.othersThan(leader)) {
+            RaftServer.Division division = log(group, follower).division();
+            TestGroup.eventually(
+                    follower + " is in joint consensus",
+                    () -> !division.getRaftConf().getPreviousPeers().isEmpty());
+        }
+        return leader;
+    }
+
+    private static List<Member> members(TestGroup group, String nodes) {
+        return group.config(NEW).members().stream()
+                .filter(member -> List.of(nodes.split(" ", -1)).contains(member.node()))
+                .toList();
+    }
+
+    private static void assertServes(TestGroup group, String leader) throws Exception {
+        try (GroupClient client = group.clientOf(leader)) {
+            assertThat(client.submit(input("on")).get(30, TimeUnit.SECONDS).sequence())
+                    .isEqualTo(1);
+        }
+    }
+
+    private static RatisLog log(TestGroup group, String node) {
+        return group.node(node).parts().log;
+    }
+}
