@@ -40,6 +40,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
     private final LogAppender appender;
     private final PeerServerRpc rpc;
     private final String to;
+    private final long term;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private int failures;
     /** The configuration that belongs to the snapshot being sent. */
@@ -51,6 +52,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
         this.appender = appender;
         this.rpc = rpc;
         this.to = appender.getFollowerId().toString();
+        this.term = appender.getServer().getInfo().getCurrentTerm();
     }
 
     /** The remaining backoff, or 0 if a snapshot may be sent now. Does not consider the link. */
@@ -134,8 +136,10 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
     @Override
     public CompletableFuture<InstallSnapshotReplyProto> send(InstallSnapshotRequestProto chunk) {
         follower().updateLastRpcSendTime(false);
-        CompletableFuture<InstallSnapshotReplyProto> reply = rpc.installSnapshotAsync(
-                chunk.toBuilder().setLastRaftConfigurationLogEntryProto(members).build());
+        CompletableFuture<InstallSnapshotReplyProto> reply = rpc.installSnapshotAsync(chunk.toBuilder()
+                .setLeaderTerm(term) // Ratis writes the current term, even after this node has been deposed
+                .setLastRaftConfigurationLogEntryProto(members)
+                .build());
         int sizeBytes = chunk.getSerializedSize();
         CompletableFuture<Void> unused = reply.thenRun(() -> rpc.snapshots().onChunkSent(to, sizeBytes));
         return reply;

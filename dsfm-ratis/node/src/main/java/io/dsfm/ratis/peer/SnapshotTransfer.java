@@ -1,10 +1,15 @@
 package io.dsfm.ratis.peer;
 
+import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -15,7 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Sends one snapshot to one follower in ordered chunks, resuming at the first unacknowledged chunk after a lost link.
  * The window adapts to the round-trip time, so that on a slow link other messages do not queue behind many chunks.
  *
- * <p>Threading: one thread, which blocks on replies.
+ * <p>Threading: one thread, which blocks on replies and can be interrupted at any time. A second thread reads the chunks,
+ * because Ratis builds them under the division's lock. A leader that steps down holds that lock while it waits for the
+ * first thread to exit.
  */
 final class SnapshotTransfer {
 
@@ -42,6 +49,8 @@ final class SnapshotTransfer {
     private final Deque<InstallSnapshotRequestProto> toResend = new ArrayDeque<>();
     private final Deque<Sent> inFlight = new ArrayDeque<>();
     private int window = 1;
+    /** The chunk that is being read, or null after the last one. */
+    private @Nullable CompletableFuture<InstallSnapshotRequestProto> next;
 
     /** A chunk in flight. {@code isAlone} means that no other chunk was in flight when it was sent. */
     private record Sent(
@@ -63,9 +72,19 @@ final class SnapshotTransfer {
      */
     @Nullable
     InstallSnapshotReplyProto run() throws IOException {
+        ExecutorService reader = Executors.newSingleThreadExecutor(Daemons.named("snapshot-reader"));
+        try {
+            return run(reader);
+        } finally {
+            reader.shutdown();
+        }
+    }
+
+    private @Nullable InstallSnapshotReplyProto run(Executor reader) throws IOException {
         InstallSnapshotReplyProto reply = null;
+        readAhead(reader);
         while (receiver.awaitLink()) {
-            send();
+            send(reader);
             Sent first = inFlight.peek();
             if (first == null) {
                 return reply;
@@ -92,11 +111,21 @@ final class SnapshotTransfer {
         return null;
     }
 
-    private void send() {
-        while (inFlight.size() < window && (!toResend.isEmpty() || chunks.hasNext())) {
-            InstallSnapshotRequestProto chunk = toResend.isEmpty() ? chunks.next() : toResend.remove();
+    private void send(Executor reader) throws IOException {
+        while (inFlight.size() < window && (!toResend.isEmpty() || next != null)) {
+            InstallSnapshotRequestProto chunk = toResend.isEmpty() ? takeNext(reader) : toResend.remove();
             inFlight.add(new Sent(chunk, inFlight.isEmpty(), System.nanoTime(), receiver.send(chunk)));
         }
+    }
+
+    private InstallSnapshotRequestProto takeNext(Executor reader) throws IOException {
+        InstallSnapshotRequestProto chunk = PeerServerRpc.await(Objects.requireNonNull(next));
+        readAhead(reader);
+        return chunk;
+    }
+
+    private void readAhead(Executor reader) {
+        next = chunks.hasNext() ? CompletableFuture.supplyAsync(chunks::next, reader) : null;
     }
 
     private void rewind() {

@@ -14,6 +14,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -43,6 +44,7 @@ final class AppenderFixture implements AutoCloseable {
     private static final RaftPeerId FOLLOWER = RaftPeerId.valueOf("follower");
 
     final List<AppendEntriesRequestProto> sent = new ArrayList<>();
+    final List<InstallSnapshotRequestProto> chunks = new ArrayList<>();
     final List<CompletableFuture<byte[]>> answers = new ArrayList<>();
     /** Entries that the log has and cannot read. */
     final Set<Long> unreadable = new HashSet<>();
@@ -92,6 +94,10 @@ final class AppenderFixture implements AutoCloseable {
     /** The same leader starts over with the follower, and knows nothing about its log. */
     PipelinedLogAppender beginAnew() {
         return new PipelinedLogAppender(division, leaderState, follower(), new StickySignal("restarted"));
+    }
+
+    SnapshotSender snapshotSender() {
+        return new SnapshotSender(appender, rpc);
     }
 
     /** The log has so many entries, from 0 on. */
@@ -248,7 +254,11 @@ final class AppenderFixture implements AutoCloseable {
         @Override
         public CompletableFuture<byte[]> ask(String node, PeerMessage message, byte[] body) {
             try {
-                sent.add(AppendEntriesRequestProto.parseFrom(body));
+                if (message == PeerMessage.INSTALL_SNAPSHOT) {
+                    chunks.add(InstallSnapshotRequestProto.parseFrom(body));
+                } else {
+                    sent.add(AppendEntriesRequestProto.parseFrom(body));
+                }
             } catch (InvalidProtocolBufferException e) {
                 throw new AssertionError(e);
             }

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -100,6 +105,40 @@ final class SnapshotTransferTest implements SnapshotTransfer.Receiver {
     void itEndsWhenTheLinkStaysAway() throws IOException {
         isConnected = false;
         assertThat(transfer().run()).isNull();
+    }
+
+    /** Ratis builds a chunk under the lock that a leader holds while it steps down and waits for the transfer to end. */
+    @Test
+    void anInterruptEndsItWhileTheNextChunkWaitsForALock() throws Exception {
+        Object division = new Object();
+        CountDownLatch isReading = new CountDownLatch(1);
+        Iterator<InstallSnapshotRequestProto> chunks = new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return true;
+            }
+
+            @Override
+            public InstallSnapshotRequestProto next() {
+                isReading.countDown();
+                synchronized (division) {
+                    return pieces().get(0);
+                }
+            }
+        };
+        FutureTask<InstallSnapshotReplyProto> transfer = new FutureTask<>(new SnapshotTransfer(chunks, this)::run);
+        Thread appender = new Thread(transfer);
+        appender.setDaemon(true);
+
+        synchronized (division) {
+            appender.start();
+            isReading.await();
+            appender.interrupt();
+
+            assertThatThrownBy(() -> transfer.get(30, TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(InterruptedIOException.class);
+        }
+        assertThat(sent).isZero();
     }
 
     private SnapshotTransfer transfer() {
