@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether this node accepts requests, explains refusals to clients, and transfers leadership.
  *
- * <p>Threading: any thread; non-blocking.
+ * <p>Threading: any thread. Only a transfer blocks, as described in {@link AdminRequest}.
  */
 public final class Leadership {
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * A point-in-time view of the Raft configuration in this node's log, committed or not, and the requests that change it.
  * Only a membership change writes client addresses to the configuration, so their presence shows that one has happened.
  *
- * <p>Threading: any thread; nothing blocks.
+ * <p>Threading: any thread. Only a change blocks, as described in {@link AdminRequest}.
  */
 public final class RatisMembers {
 

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * <p>The CLI, including older versions, matches parts of the refusal messages to decide whether to retry. Check
  * {@code MemberChange} and {@code MemberSteps} there before rewording them.
  *
- * <p>Threading: any thread; non-blocking. Futures fail with {@link RefusedException}.
+ * <p>Threading: any thread. A change blocks only while Ratis accepts it. Futures fail with {@link RefusedException}.
  */
 public final class MemberChanges {
 
