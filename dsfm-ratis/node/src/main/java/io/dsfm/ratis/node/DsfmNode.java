@@ -343,9 +343,9 @@ public final class DsfmNode implements AutoCloseable {
             Thread.currentThread().interrupt();
             return true;
         } catch (ExecutionException | TimeoutException e) {
-            // Harmless, since the other nodes hold an election. Expected for the last nodes when a whole group stops.
             LOG.info(
-                    "leadership transfer failed during shutdown, the other nodes will hold an election: to={}",
+                    "leadership was not transferred before shutdown, which is normal if the whole group is stopping;"
+                            + " otherwise the other nodes will hold an election: to={}",
                     successor);
             LOG.debug("leadership transfer failed", e);
             return !parts.log.isLeader();
