@@ -31,12 +31,13 @@ public final class PeerBench {
 
     private static final List<Integer> WINDOWS = List.of(64, 256, 1024);
     private static final List<Integer> RATES = List.of(1_000, 5_000, 10_000, 20_000);
-    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 28));
+    private static final String WARM_UP_PROPERTY = "bench.warm-up";
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, 28));
     private static final Duration QUICK_WARM_UP = Duration.ofSeconds(5);
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
     private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
     private static final Duration NETWORK_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
-    private static final Duration NETWORK_WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 40));
+    private static final Duration NETWORK_WARM_UP = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, 40));
     private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
@@ -63,6 +64,10 @@ public final class PeerBench {
         if (setup.kind() == Setup.Kind.NETWORK) {
             commonFields.put("delayMicros", DelayLine.DELAY_MICROS);
             commonFields.put("workMicros", Work.MICROS);
+        }
+        Integer warmUpSeconds = Integer.getInteger(WARM_UP_PROPERTY);
+        if (warmUpSeconds != null && setup.kind() != Setup.Kind.FAILOVER) {
+            commonFields.put("warmUpSeconds", warmUpSeconds);
         }
     }
 

@@ -201,7 +201,7 @@ public final class Summary {
                 .collect(Collectors.groupingBy(
                         row -> List.of(
                                 row.path("peer").asText(),
-                                row.path("setup").asText(),
+                                setupTitle(row),
                                 row.path("durability").asText()),
                         LinkedHashMap::new,
                         Collectors.toList()));
@@ -215,6 +215,12 @@ public final class Summary {
             }
         });
         System.out.print(table.text());
+    }
+
+    /** Runs with an explicit warm-up get their own row, because they are not comparable with the others. */
+    private static String setupTitle(JsonNode row) {
+        String setup = row.path("setup").asText();
+        return row.has("warmUpSeconds") ? setup + ", " + row.get("warmUpSeconds") + " s warm-up" : setup;
     }
 
     private List<String> measurements(String prefix) {
