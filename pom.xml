@@ -645,6 +645,9 @@
                         <useModulePath>false</useModulePath>
                         <runOrder>alphabetical</runOrder>
                         <argLine>${test.opens} ${jvm.natives} ${test.jvm}</argLine>
+                        <systemPropertyVariables>
+                            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+                        </systemPropertyVariables>
                         <includes>
                             <include>**/*Test.java</include>
                         </includes>
@@ -674,6 +677,7 @@
                         <argLine>${test.opens} ${jvm.natives} ${jvm.short}</argLine>
                         <systemPropertyVariables>
                             <dsfm.class-archive>${test.archive}</dsfm.class-archive>
+                            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
                         </systemPropertyVariables>
                         <includes>
                             <include>**/*IT.java</include>
