@@ -37,7 +37,7 @@ final class PeerRpcFactory implements ServerFactory {
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         boolean isFirst = !state.equals(leaderships.put(follower.getId(), state));
-        return isFirst && PlaceholderAppender.isListedTwice(server.getRaftConf(), follower.getId())
+        return isFirst && PlaceholderAppender.isNeeded(server.getRaftConf(), follower.getId())
                 ? new PlaceholderAppender(server, state, follower)
                 : new PipelinedLogAppender(server, state, follower);
     }

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.peer;
 
 import java.lang.reflect.Proxy;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -13,12 +13,17 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 
 /**
- * Works around a bug in Ratis 3.3.0 that leaves a group without a leader for good.
+ * Stands in for an appender that Ratis 3.3.0 wrongly creates for a leader that is elected during joint consensus. It has
+ * an id that no member can have, and removes itself when the leader starts.
  *
- * <p>During a promotion, the joint configuration lists the node as a listener in its old half and as a voter in its new
- * half. A leader that is elected then creates an appender for each, and aborts because their ids are equal. So does
- * every later leader. This class stands in for the first of the two, which Ratis does not use to count acknowledgements.
- * It has an id that no member can have, and removes itself when the leader starts.
+ * <p>Such a leader moves straight to the new configuration, but creates appenders for both halves of the joint one:
+ *
+ * <ul>
+ *   <li>A node that is being promoted gets two, as a voter and as a listener. The leader aborts because their ids are
+ *       equal, and so does every later leader. Ratis counts only the second one's acknowledgements.
+ *   <li>A node that is being removed keeps its appender. Adding that node again fails, and then so does every other
+ *       change in that term.
+ * </ul>
  *
  * <p>Threading: created and started under the division's lock. It has no thread.
  */
@@ -28,11 +33,18 @@ final class PlaceholderAppender extends LogAppenderBase {
         super(server, leaderState, withId(follower, RaftPeerId.valueOf(follower.getId() + " (placeholder)")));
     }
 
-    /** Whether the configuration lists the node both as a voter and as a listener. */
-    static boolean isListedTwice(RaftConfiguration members, RaftPeerId node) {
-        return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                .allMatch(role ->
-                        members.getAllPeers(role).stream().map(RaftPeer::getId).anyMatch(node::equals));
+    /** Whether a leader's first appender for this node must be a placeholder. */
+    static boolean isNeeded(RaftConfiguration members, RaftPeerId node) {
+        if (members.getPreviousPeers().isEmpty()) {
+            return false;
+        }
+        return lists(members.getCurrentPeers(RaftPeerRole.FOLLOWER), node)
+                ? lists(members.getPreviousPeers(RaftPeerRole.LISTENER), node)
+                : !lists(members.getCurrentPeers(RaftPeerRole.LISTENER), node);
+    }
+
+    private static boolean lists(Collection<RaftPeer> peers, RaftPeerId node) {
+        return peers.stream().map(RaftPeer::getId).anyMatch(node::equals);
     }
 
     private static FollowerInfo withId(FollowerInfo follower, RaftPeerId id) {

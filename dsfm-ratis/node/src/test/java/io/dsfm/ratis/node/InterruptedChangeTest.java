@@ -4,6 +4,7 @@ import static io.dsfm.ratis.node.LedgerMachine.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.node.log.RatisLog;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,7 @@ final class InterruptedChangeTest {
         }
     }
 
-    /** Each list is the voters or the learners after the change. */
+    /** The lists are the voters and the learners after the change. */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "remove a voter,   n1 n2 n3,    new",
@@ -73,6 +75,11 @@ final class InterruptedChangeTest {
             assertServes(group, next);
             assertThat(group.voters(next)).containsExactly(voters.split(" ", -1));
             assertThat(RatisMembers.of(log(group, next)).willHave(NEW)).isEqualTo(learners.equals(NEW));
+            for (String removed : List.of("n4", NEW)) {
+                if (!RatisMembers.of(log(group, next)).willHave(removed)) {
+                    addAgain(group, removed);
+                }
+            }
         }
     }
 
@@ -124,6 +131,15 @@ final class InterruptedChangeTest {
         group.change(MemberAction.ADD_MEMBER, NEW);
     }
 
+    /** Fails if the leader still has an appender for the node. */
+    private void addAgain(TestGroup group, String removed) throws Exception {
+        group.node(removed).awaitTermination();
+        group.stop(removed);
+        FileTree.delete(directory.resolve(removed));
+        group.joinAgain(removed);
+        group.change(MemberAction.ADD_MEMBER, removed);
+    }
+
     /** Ratis runs a node as a follower, not as a listener, if it restarts before its log lists it. */
     private static void addWithRestart(TestGroup group) throws Exception {
         try (GroupClient client = group.client()) {
@@ -145,7 +161,7 @@ final class InterruptedChangeTest {
         return begin(group, members -> members.change(group.config(NEW).members(), List.of()));
     }
 
-    /** Leaves the nodes in joint consensus, because the leader gets no acknowledgements. Returns the leader. */
+    /** Leaves the voters in joint consensus, because the leader gets no acknowledgements. Returns the leader. */
     private static String begin(TestGroup group, Function<RatisMembers, CompletableFuture<Void>> change) {
         group.awaitCaughtUp();
         String leader = group.awaitLeader();
@@ -154,10 +170,11 @@ final class InterruptedChangeTest {
                     .surroundAppends(follower, append -> append.get().thenCompose(reply -> new CompletableFuture<>()));
         }
         CompletableFuture<Void> unused = change.apply(RatisMembers.of(log(group, leader)));
-        for (String follower : group.othersThan(leader)) {
-            RaftServer.Division division = log(group, follower).division();
+        // Only the old and new voters: the leader disconnects at once from a learner that it removes.
+        for (RaftPeer voter : log(group, leader).division().getRaftConf().getAllPeers()) {
+            RaftServer.Division division = log(group, voter.getId().toString()).division();
             TestGroup.eventually(
-                    follower + " is in joint consensus",
+                    voter.getId() + " is in joint consensus",
                     () -> !division.getRaftConf().getPreviousPeers().isEmpty());
         }
         return leader;
