@@ -19,7 +19,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -68,9 +67,9 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private final AtomicInteger offloaded = new AtomicInteger();
     /** Received entries that are in the log but not on disk yet. */
     private final AtomicInteger unwritten = new AtomicInteger();
-    /** Unprocessed snapshot chunks. The last chunk holds Ratis's lock while all instances load the snapshot. */
+    /** Unprocessed snapshot chunks. Each holds Ratis's lock while it is written to disk. */
     private final AtomicInteger chunks = new AtomicInteger();
-    /** Keeps appends from changing the members while {@link SnapshotMembers} decides about a chunk's. */
+    /** Admits one append or chunk at a time. Unlike the {@link DivisionLock}, it can be tried without blocking. */
     private final Lock logLock = new ReentrantLock();
     /** The server's only division, cached on first use. */
     private volatile RaftServer.@Nullable Division division;
@@ -140,13 +139,12 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
      * deliver, so such an append is offloaded. The same applies while the disk is behind or a snapshot is loading.
      *
      * <p>One leader's requests arrive in order on one network thread. While any offloaded append is pending, later ones
-     * are offloaded too, which preserves that order. One race remains: a node that becomes a candidate just after the
-     * check blocks the network thread until its election ends. Avoiding that would mean offloading every append.
+     * are offloaded too, which preserves that order.
      */
     private CompletableFuture<byte[]> appendInOrder(String from, AppendEntriesRequestProto request) throws IOException {
         if (offloaded.get() == 0 && !mayBlock(request) && logLock.tryLock()) {
             try {
-                return append(from, request);
+                return append(from, request, false);
             } finally {
                 logLock.unlock();
             }
@@ -168,9 +166,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     }
 
     private boolean mayBlock(AppendEntriesRequestProto request) throws IOException {
-        RaftPeerRole role = division(request.getServerRequest()).getInfo().getCurrentRole();
-        return role == RaftPeerRole.CANDIDATE
-                || role == RaftPeerRole.LEADER
+        return !DivisionLock.isFollowing(division(request.getServerRequest()))
                 || chunks.get() > 0
                 || unwritten.get() + request.getEntriesCount() > UNWRITTEN_MAX;
     }
@@ -194,7 +190,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         CompletableFuture<byte[]> reply;
         logLock.lock();
         try {
-            reply = append(from, request);
+            reply = append(from, request, true);
         } catch (IOException | RuntimeException e) {
             reply = CompletableFuture.failedFuture(e);
         } catch (Error e) {
@@ -213,7 +209,8 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         });
     }
 
-    private CompletableFuture<byte[]> append(String from, AppendEntriesRequestProto request) throws IOException {
+    private CompletableFuture<byte[]> append(String from, AppendEntriesRequestProto request, boolean isOffloaded)
+            throws IOException {
         // Ratis also rejects appends while closing, but logs a stack trace.
         if (server.getLifeCycleState().isClosingOrClosed() || !gate.tryBegin()) {
             return CompletableFuture.failedFuture(unavailable());
@@ -229,11 +226,15 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             if (request.getEntriesCount() > 0) {
                 listener.onEntriesOffered(from, request.getLeaderTerm(), request.getEntriesList());
             }
-            RaftLog log = division(request.getServerRequest()).getRaftLog();
+            RaftServer.Division own = division(request.getServerRequest());
+            if (isOffloaded) {
+                DivisionLock.stepDownFor(server, own, request.getServerRequest(), request.getLeaderTerm());
+            }
+            RaftLog log = own.getRaftLog();
             boolean isTruncating = isTruncating(log, request.getEntriesList());
             CompletableFuture<AppendEntriesReplyProto> answer = isTruncating
-                    ? durableReplies.whileTruncating(() -> server.appendEntriesAsync(CommitBound.apply(request)))
-                    : server.appendEntriesAsync(CommitBound.apply(request));
+                    ? durableReplies.whileTruncating(() -> DivisionLock.append(server, own, request))
+                    : DivisionLock.append(server, own, request);
             CompletableFuture<AppendEntriesReplyProto> durable = answer.thenCompose(
                             given -> durableReplies.onReply(log, given))
                     .whenComplete((given, failure) -> unwritten.addAndGet(-entries));
@@ -295,7 +296,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk) throws IOException {
         logLock.lock();
         try {
-            return server.installSnapshot(SnapshotMembers.screen(chunk, division(chunk.getServerRequest())));
+            return DivisionLock.install(server, division(chunk.getServerRequest()), chunk);
         } finally {
             logLock.unlock();
         }

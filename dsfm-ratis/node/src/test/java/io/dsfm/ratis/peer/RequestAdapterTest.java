@@ -348,7 +348,15 @@ final class RequestAdapterTest {
                                     electionEnded.await();
                                     return InstallSnapshotReplyProto.getDefaultInstance();
                                 },
+                        "appendEntries", args -> stepDown(),
                         "appendEntriesAsync", args -> onAppend((AppendEntriesRequestProto) args[0])));
+    }
+
+    private AppendEntriesReplyProto stepDown() throws InterruptedException {
+        begun.countDown();
+        electionEnded.await();
+        role = RaftPeerRole.FOLLOWER;
+        return AppendEntriesReplyProto.getDefaultInstance();
     }
 
     private CompletableFuture<AppendEntriesReplyProto> onAppend(AppendEntriesRequestProto request)

@@ -172,7 +172,7 @@ public final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.valueOf(0, TimeUnit.MILLISECONDS));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SNAPSHOT_CHUNK);
         RaftServerConfigKeys.Log.setQueueElementLimit(properties, PeerRpcType.UNFLUSHED_ENTRIES_MAX);
-        // Append on the receiving thread. This saves a wake-up, and the entries are in the log when the call returns.
+        // Append on the receiving thread, so that no vote can come between the check of the term and the append.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // Older segments are read only for a lagging follower.
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, CACHED_SEGMENTS);
