@@ -126,8 +126,6 @@
         <spotless-plugin.version>3.11.0</spotless-plugin.version>
         <!-- The JUnit tag of the tests that only -Psystem runs. -->
         <system-tests.tag>slow</system-tests.tag>
-        <!-- A JUnit tag that -Psystem leaves out. -->
-        <skipped.tag>none</skipped.tag>
         <!-- The number of JVMs that run test classes in parallel. Modules raise it where tests mostly wait, or use one thread. -->
         <test.forks>1</test.forks>
         <it.forks>${test.forks}</it.forks>
@@ -682,7 +680,6 @@
                         <includes>
                             <include>**/*IT.java</include>
                         </includes>
-                        <excludedGroups>${skipped.tag}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
                         <redirectTestOutputToFile>true</redirectTestOutputToFile>
                     </configuration>
@@ -961,7 +958,9 @@
                                 <configuration>
                                     <groups>slow</groups>
                                     <!-- Parallel tests would starve these, so dsfm-node runs them separately. -->
-                                    <excludedGroups>alone,${skipped.tag}</excludedGroups>
+                                    <excludedGroups>alone</excludedGroups>
+                                    <!-- A class with tests of several tiers would overwrite its own report. -->
+                                    <reportsDirectory>${project.build.directory}/surefire-reports/slow</reportsDirectory>
                                 </configuration>
                             </execution>
                         </executions>

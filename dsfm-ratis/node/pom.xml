@@ -186,6 +186,7 @@
                                     <forkCount>1</forkCount>
                                     <groups>alone</groups>
                                     <excludedGroups>none</excludedGroups>
+                                    <reportsDirectory>${project.build.directory}/surefire-reports/alone</reportsDirectory>
                                 </configuration>
                             </execution>
                         </executions>

@@ -35,7 +35,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -112,7 +111,6 @@ class DemoIT {
     @ParameterizedTest
     @EnumSource(names = {"COMMITTED", "LOCAL"})
     @ExtendWith(ColdNodes.class)
-    @Tag("extended")
     void theOnlyClientIsKilledWithOrdersUnderWayAtEveryPlaceOfTheSchedule(Release release) throws Exception {
         StringWriter told = new StringWriter();
         DemoOptions options = options(6_000, 1, 3, 1, release);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -17,7 +16,6 @@ import picocli.CommandLine;
 /** The demonstrations that the demo gives in place of the kill, with real processes. */
 @Timeout(300)
 @ExtendWith(ColdNodes.class)
-@Tag("extended")
 final class DrillsIT {
 
     @TempDir

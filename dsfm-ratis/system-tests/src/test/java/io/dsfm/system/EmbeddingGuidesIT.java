@@ -18,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,7 +92,6 @@ final class EmbeddingGuidesIT {
     }
 
     @Test
-    @Tag("extended")
     void aHostProcessIsRefusedInTheSpringJarAndRunsOnceThatIsExtracted() throws Exception {
         String[] settings = {"--ledger.data-directory=hosted", "--ledger.variants[0].process.options=-Xmx64m"};
         try (Program refused = start(JAR, settings)) {

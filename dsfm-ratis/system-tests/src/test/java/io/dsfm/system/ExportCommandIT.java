@@ -22,14 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows docs/guides/export.md with the sample ledger on one node, through an upgrade and a restore. */
 @Timeout(600)
-@Tag("extended")
 final class ExportCommandIT {
 
     private static final String ROWS =

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each fault in the state machine itself is caught, named, and shown by a small stream that has it. */
 @Tag("slow")
-@Tag("extended")
 final class InjectedFaultsTest {
 
     /** The fault, the check that names it, and the number of steps that are needed to show it. */

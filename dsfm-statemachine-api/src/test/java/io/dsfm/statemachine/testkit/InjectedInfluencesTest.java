@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each influence from outside is caught and named: in the code, or by what other executions show. */
 @Tag("slow")
-@Tag("extended")
 final class InjectedInfluencesTest {
 
     private static final String NOTHING_ALLOWED = "io.dsfm.no.such.package";

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
  * -Ddsfm.seed=...} makes it another.
  */
 @Tag("slow")
-@Tag("extended")
 class EngineTestKitTest {
 
     private static final long SEED = Long.getLong("dsfm.seed", 1);

@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
  * -Ddsfm.seed=...} makes it another.
  */
 @Tag("slow")
-@Tag("extended")
 class LongDifferentialTest {
 
     private static final long SEED = Long.getLong("dsfm.seed", 1);

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -151,14 +150,12 @@ final class FirstStateMachineIT {
 
     @Test
     @Timeout(540)
-    @Tag("extended")
     void counterAndSecondVariantGuidesPrintWhatTheySay() throws Exception {
         run(new Terminal(directory), COUNTER, SECOND_VARIANT);
     }
 
     @Test
     @Timeout(540)
-    @Tag("extended")
     void timersGuidePrintsWhatItSays() throws Exception {
         run(new Terminal(directory), TIMERS);
     }

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Types the commands of the runbooks into one group that has TLS, changed members and an activated version. The steps
  * that the pages give in prose are the shell functions in {@code runbooks.sh}.
  */
-@Tag("extended")
 final class RunbooksIT {
 
     private static final Path PAGES = Path.of("../../docs/operating");

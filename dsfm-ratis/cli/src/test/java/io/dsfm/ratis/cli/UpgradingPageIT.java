@@ -22,7 +22,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,7 +112,6 @@ final class UpgradingPageIT {
 
     @Test
     @Timeout(540)
-    @Tag("extended")
     void oneRollingRestartLeadsToTheNextVersionWithoutAStop() throws Exception {
         Tutorial page = Tutorial.read(DOCUMENT);
         Source restart = page.sources().stream()

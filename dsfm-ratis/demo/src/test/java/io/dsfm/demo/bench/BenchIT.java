@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +17,6 @@ import picocli.CommandLine;
 
 /** A tiny run with real processes. How fast anything is, is not its business. */
 @ExtendWith(ColdNodes.class)
-@Tag("extended")
 final class BenchIT {
 
     @TempDir

@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,7 +19,6 @@ import picocli.CommandLine;
 /** Both sides with TLS, measured for a moment. */
 @Timeout(240)
 @ExtendWith(ColdNodes.class)
-@Tag("extended")
 final class BenchTlsIT {
 
     @TempDir

@@ -14,7 +14,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Files of every depth and price range, made up, replay with every level that they show exact after every message. */
 @Tag("slow")
-@Tag("extended")
 class LobsterSimulationTest {
 
     private static final int BEFORE = 400;

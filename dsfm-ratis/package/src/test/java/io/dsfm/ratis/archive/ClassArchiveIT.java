@@ -21,7 +21,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,7 +97,6 @@ final class ClassArchiveIT {
     }
 
     @Test
-    @Tag("extended")
     void aTrainingThatFailsLeavesNoArchiveAndIsRepeatedByPrepareAlone() throws Exception {
         Path cache = elsewhere.resolve("failed");
         // enough for the write buffer of one log, but not for the three of a training
@@ -120,7 +118,6 @@ final class ClassArchiveIT {
     }
 
     @Test
-    @Tag("extended")
     void anImagesArchiveForOtherJarsIsReplacedInTheUsersFolder() throws Exception {
         Path cache = elsewhere.resolve("own");
         Map<String, String> cached = Map.of("DSFM_CACHE", cache.toString());

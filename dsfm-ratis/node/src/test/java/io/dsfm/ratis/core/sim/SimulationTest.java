@@ -65,7 +65,6 @@ final class SimulationTest {
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("wrongRules")
-    @Tag("extended")
     void aWrongRuleIsFound(String name) {
         Map<String, Rules> all = InjectedBugs.all();
         long first = RARE.getOrDefault(name, 1L);

@@ -12,13 +12,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs three short DSFM setups through the peer benchmark, and checks the verdicts. It asserts nothing about speed. */
-@Tag("extended")
 final class PeersIT {
 
     private static final String SETUPS = "^local, 2 instances$|^failover, covered, 2 instances$";
