@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /** Calls the sample ledger's {@code Transfer} on an API port, with a stock client library. Thread-safe. */
 interface LedgerCaller extends AutoCloseable {
 
-    String METHOD_NAME = LedgerProject.PACKAGE + ".Ledger/Transfer";
+    String SERVICE = LedgerProject.PACKAGE + ".Ledger/";
+    String METHOD_NAME = SERVICE + "Transfer";
     String KEY = "idempotency-key";
     String OUTCOME = "dsfm-outcome";
     String SEQUENCE = "dsfm-sequence";
@@ -76,33 +77,51 @@ interface LedgerCaller extends AutoCloseable {
                 .version(HttpClient.Version.HTTP_1_1)
                 .executor(Runnable::run)
                 .build();
-        private final URI uri;
+        private final int port;
 
         OverJson(int port) {
-            uri = URI.create("http://127.0.0.1:" + port + "/" + METHOD_NAME);
+            this.port = port;
         }
 
         @Override
         public Receipt call(Transfer transfer, @Nullable String key) throws IOException, InterruptedException {
-            HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+            HttpResponse<String> response = post(
+                    METHOD_NAME,
+                    "{\"from\": " + transfer.from + ", \"to\": " + transfer.to + ", \"cents\": " + transfer.cents + "}",
+                    key);
+            return new Receipt(
+                    response.headers().firstValueAsLong(SEQUENCE).orElseThrow(),
+                    body(response).get("remaining_cents").getAsLong());
+        }
+
+        /** Makes one attempt to query a balance, and fails like {@link #call}. */
+        long balance(long account) throws IOException, InterruptedException {
+            return body(post(SERVICE + "GetAccount", "{\"id\": " + account + "}", null))
+                    .get("cents")
+                    .getAsLong();
+        }
+
+        private HttpResponse<String> post(String method, String json, @Nullable String key)
+                throws IOException, InterruptedException {
+            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + method))
                     .header("Content-Type", "application/json")
                     .header("Connect-Timeout-Ms", Long.toString(LedgerProject.TIMEOUT.toMillis()))
-                    .POST(HttpRequest.BodyPublishers.ofString("{\"from\": " + transfer.from + ", \"to\": " + transfer.to
-                            + ", \"cents\": " + transfer.cents + "}"));
+                    .POST(HttpRequest.BodyPublishers.ofString(json));
             if (key != null) {
                 request.header(KEY, key);
             }
             HttpResponse<String> response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            JsonObject body = JsonParser.parseString(response.body()).getAsJsonObject();
             if (response.statusCode() != 200) {
-                if (TEMPORARY.contains(body.get("code").getAsString())) {
+                if (TEMPORARY.contains(body(response).get("code").getAsString())) {
                     throw new IOException(response.body());
                 }
-                throw new AssertionError(transfer + ": " + response.body());
+                throw new AssertionError(method + " " + json + ": " + response.body());
             }
-            return new Receipt(
-                    response.headers().firstValueAsLong(SEQUENCE).orElseThrow(),
-                    body.get("remaining_cents").getAsLong());
+            return response;
+        }
+
+        private static JsonObject body(HttpResponse<String> response) {
+            return JsonParser.parseString(response.body()).getAsJsonObject();
         }
 
         @Override

@@ -26,13 +26,14 @@ import java.util.stream.Stream;
 /** Builds versions of the project that {@code dsfm new --sample ledger} creates, with the listings of the guide. */
 final class LedgerJars {
 
-    private static final Path TEMPLATE = Path.of("../cli/src/main/resources/io/dsfm/ratis/template/ledger/src/main");
+    private static final String TEMPLATE = "dsfm-ratis/cli/src/main/resources/io/dsfm/ratis/template/ledger/src/main";
     private static final Path GUIDE = Path.of("../../docs/guides/upgrading-a-service.md");
     private static final String SOURCES = "META-INF/services/" + VariantSource.class.getName();
     private static final String ACCOUNT = "message Account { int64 id = 1; int64 cents = 2; }";
 
     private final Path directory;
     private final Path protoc;
+    private final Path serviceLibrary;
     private final String proto;
     private final String java;
 
@@ -41,12 +42,19 @@ final class LedgerJars {
     }
 
     LedgerJars(Path directory, String protoPackage) throws IOException {
+        this(directory, protoPackage, Path.of("../.."), locationOf(Service.class));
+    }
+
+    /** Uses the sample and the service library of another version of DSFM. */
+    LedgerJars(Path directory, String protoPackage, Path checkout, Path serviceLibrary) throws IOException {
+        Path template = checkout.resolve(TEMPLATE);
+        this.serviceLibrary = serviceLibrary;
         this.directory = Files.createDirectories(directory);
         this.protoc = Files.copy(downloadedProtoc(), directory.resolve("protoc"));
         assertThat(protoc.toFile().setExecutable(true)).isTrue();
-        this.proto = replace(Files.readString(TEMPLATE.resolve("proto/ledger.proto")), "@proto-package@", protoPackage);
+        this.proto = replace(Files.readString(template.resolve("proto/ledger.proto")), "@proto-package@", protoPackage);
         this.java = replace(
-                Files.readString(TEMPLATE.resolve("java/com/example/ledger/Ledger.java")), "@application@", "ledger");
+                Files.readString(template.resolve("java/com/example/ledger/Ledger.java")), "@application@", "ledger");
     }
 
     /** Returns the guide's code blocks of one language, in order. */
@@ -112,13 +120,14 @@ final class LedgerJars {
                 .getParent();
         project.start(Map.of(), protoc.toString(), "--java_out=java", "ledger.proto")
                 .finish();
-        Path classes = project.compile(
-                "-cp", Workspace.path(locationOf(Service.class), locationOf(Message.class)), filesIn(sources));
+        Path classes =
+                project.compile("-cp", Workspace.path(serviceLibrary, locationOf(Message.class)), filesIn(sources));
 
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        String libraries = Stream.of(Service.class, Message.class, JsonFormat.class, Gson.class)
-                .map(type -> locationOf(type).toUri().toString())
+        String libraries = Stream.of(
+                        serviceLibrary, locationOf(Message.class), locationOf(JsonFormat.class), locationOf(Gson.class))
+                .map(library -> library.toUri().toString())
                 .collect(Collectors.joining(" "));
         manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, libraries);
         Path jar = directory.resolve("ledger-" + version + ".jar");

@@ -51,19 +51,28 @@ final class LedgerProject implements AutoCloseable {
 
     /** Creates and builds the project. Maven would take much longer, and the tutorial's test covers it. */
     LedgerProject(Path directory) throws IOException, InterruptedException {
-        Path home = Files.createDirectories(directory.resolve("home"));
-        Files.createSymbolicLink(home.resolve("lib"), Workspace.LIB);
-        Path launcher = Files.copy(Path.of("../../dsfm"), home.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        this(directory, install(directory.resolve("home")), new LedgerJars(directory.resolve("build"), PACKAGE));
+    }
+
+    /** Creates the project with the DSFM in {@code home}, which then also runs the nodes by default. */
+    LedgerProject(Path directory, Path home, LedgerJars jars) throws IOException, InterruptedException {
         new Workspace(directory)
-                .start(ENVIRONMENT, launcher.toString(), "new", "--sample", "ledger", NAME)
+                .start(ENVIRONMENT, home.resolve("dsfm").toString(), "new", "--sample", "ledger", NAME)
                 .finish();
         workspace = new Workspace(directory.resolve(NAME));
         Path target = Files.createDirectories(workspace.directory().resolve("target"));
-        Files.copy(new LedgerJars(directory.resolve("build"), PACKAGE).first(), target.resolve(NAME + ".jar"));
+        Files.copy(jars.first(), target.resolve(NAME + ".jar"));
         for (int node : NODES) {
             Path config = workspace.directory().resolve("n" + node + ".yaml");
             Files.writeString(config, withFreePorts(Files.readString(config)));
         }
+    }
+
+    /** Installs this build of DSFM in {@code home}, and returns that directory. */
+    static Path install(Path home) throws IOException {
+        Files.createSymbolicLink(Files.createDirectories(home).resolve("lib"), Workspace.LIB);
+        Files.copy(Path.of("../../dsfm"), home.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        return home;
     }
 
     Workspace workspace() {
@@ -93,8 +102,27 @@ final class LedgerProject implements AutoCloseable {
 
     /** Starts a node without waiting for it. */
     void start(int node) throws IOException {
+        start(node, ENVIRONMENT);
+    }
+
+    /** Starts a node with the DSFM in {@code home}, without waiting for it. */
+    void start(int node, Path home) throws IOException {
+        Map<String, String> environment = new HashMap<>(ENVIRONMENT);
+        environment.put("DSFM_HOME", home.toString());
+        start(node, environment);
+    }
+
+    private void start(int node, Map<String, String> environment) throws IOException {
         processes.put(
-                node, workspace.start(ENVIRONMENT, "./dsfm", "node", "--config", "n" + node + ".yaml", "--no-warm-up"));
+                node, workspace.start(environment, "./dsfm", "node", "--config", "n" + node + ".yaml", "--no-warm-up"));
+    }
+
+    /** Shuts a node down gracefully, and prints its log to the test's output. */
+    void stop(int node) throws IOException, InterruptedException {
+        Process process = processes.get(node).process();
+        process.destroy();
+        assertThat(process.waitFor()).as("exit code of n%d", node).isIn(0, 128 + 15);
+        kill(node);
     }
 
     /** Sends SIGKILL, waits for the exit, and prints the node's log to the test's output. */
@@ -164,7 +192,7 @@ final class LedgerProject implements AutoCloseable {
         }
     }
 
-    private void await(String what, Callable<Boolean> condition) throws Exception {
+    void await(String what, Callable<Boolean> condition) throws Exception {
         long startNanos = System.nanoTime();
         while (!condition.call()) {
             boolean isInTime = System.nanoTime() - startNanos < TIMEOUT.toNanos();

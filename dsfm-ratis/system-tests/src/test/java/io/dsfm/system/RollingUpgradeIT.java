@@ -51,7 +51,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A group of the released version comes to this one node by node, and its application to the next version, while orders come.
+ * Upgrades a group from {@code ae8d7a18} to this build, and its application to the next version, under a load of orders.
+ * {@link ServiceRollingUpgradeIT} starts from a later version.
  */
 @Timeout(300)
 final class RollingUpgradeIT {

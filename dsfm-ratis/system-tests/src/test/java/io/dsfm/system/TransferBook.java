@@ -14,8 +14,11 @@ import io.dsfm.system.LedgerCaller.Transfer;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -31,7 +34,11 @@ final class TransferBook {
     private final String[] nodes;
     private final Map<Long, Receipt> receipts = new ConcurrentHashMap<>();
     private final LongAdder repeats = new LongAdder();
+    private final Queue<Read> reads = new ConcurrentLinkedQueue<>();
     private final long firstSequence;
+
+    /** The answer to a query that began after transfer {@code after} was acknowledged. It asked for the payer. */
+    private record Read(long after, long cents) {}
 
     /** Opens the accounts. */
     TransferBook(LedgerProject project) {
@@ -73,6 +80,11 @@ final class TransferBook {
         }
     }
 
+    /** Records the payer's balance, from a query that began after this transfer was recorded. Thread-safe. */
+    void addRead(long number, long cents) {
+        reads.add(new Read(number, cents));
+    }
+
     boolean contains(long number) {
         return receipts.containsKey(number);
     }
@@ -81,9 +93,13 @@ final class TransferBook {
         return repeats.sum();
     }
 
-    /** Checks that the result stream and the balances show each recorded transfer once, and nothing else. */
+    /**
+     * Checks that the result stream and the balances show each recorded transfer once, and nothing else, and that no
+     * query returned a stale or invented balance.
+     */
     void audit() throws InterruptedException {
         Map<Long, Long> balances = new TreeMap<>();
+        Map<Long, NavigableMap<Long, Long>> history = new HashMap<>(); // by account, then by sequence
         Map<Long, Receipt> unseen = new HashMap<>(receipts);
         try (GroupClient client = connect();
                 ResultStream stream = ResultStream.open(
@@ -101,6 +117,10 @@ final class TransferBook {
                 long remaining = balances.getOrDefault(transfer.from(), OPENING_CENTS) - number;
                 balances.put(transfer.from(), remaining);
                 balances.put(transfer.to(), balances.getOrDefault(transfer.to(), OPENING_CENTS) + number);
+                for (long account : new long[] {transfer.from(), transfer.to()}) {
+                    history.computeIfAbsent(account, unused -> new TreeMap<>())
+                            .put(result.sequence(), balances.get(account));
+                }
                 assertThat(unseen.remove(number))
                         .as("the caller's reply for transfer %d", number)
                         .isEqualTo(new Receipt(result.sequence(), remaining));
@@ -113,6 +133,12 @@ final class TransferBook {
                             2))
                     .as("balance of account %d", account)
                     .isEqualTo(cents));
+        }
+        for (Read read : reads) {
+            long sequence = receipts.get(read.after).sequence();
+            assertThat(history.get(transfer(read.after).from()).tailMap(sequence))
+                    .as("the payer's balances from transfer %d on", read.after)
+                    .containsValue(read.cents);
         }
     }
 }
