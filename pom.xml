@@ -64,9 +64,9 @@
         <skipITs>${skipTests}</skipITs>
         <!-- With -Psystem, -DskipUnitTests leaves out the tests that a plain `mvn verify` has already run. -->
         <skipUnitTests>${skipTests}</skipUnitTests>
-        <!-- Seconds until a hung test JVM is killed. -->
-        <surefire.timeout>900</surefire.timeout>
-        <failsafe.timeout>1200</failsafe.timeout>
+        <!-- Seconds until a test JVM is killed as hung. One JVM runs many of a module's test classes. -->
+        <surefire.timeout>1500</surefire.timeout>
+        <failsafe.timeout>1800</failsafe.timeout>
 
         <!-- Libraries -->
         <agrona.version>2.6.0</agrona.version>

@@ -28,6 +28,11 @@ final class MavenProject {
 
     private MavenProject() {}
 
+    /** Returns the version of this build. */
+    static String version() throws IOException {
+        return first(VERSION, Files.readString(ROOT.resolve("pom.xml")));
+    }
+
     /** Runs {@code mvn package} in the workspace. */
     static void build(Workspace workspace) throws IOException, InterruptedException {
         Path repository = workspace.directory().resolve(".repository");

@@ -10,8 +10,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow") // a plain `mvn verify` does not build this module
 final class LargeStateTest {
 
     private static final int MEBIBYTE = 1 << 20;

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.peers.DelayLine.Traffic;
 import io.dsfm.ratis.peers.Work;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow") // a plain `mvn verify` does not build this module
 final class NetworkScenarioTest {
 
     @Test
