@@ -114,8 +114,8 @@ final class ClientSession {
     }
 
     /**
-     * Handles the group's confirmation of a session. A resent OpenSession may be executed twice. The second session
-     * then replaces the first, and requests sent in the first session are resent.
+     * Handles the group's confirmation of a session. A resent OpenSession gets the same session again, unless that session
+     * has ended in between. The group then opens another, whose request numbers a different process may have used.
      *
      * @return whether this client has a new session
      */
@@ -123,15 +123,15 @@ final class ClientSession {
         if (session.getCorrelationId() != correlationId || session.getClientId() != clientId) {
             return false;
         }
-        if (opened == null) {
-            int granted = Math.max(1, Math.min(window, session.getWindow()));
-            queue.reduce(window - granted);
-            numbered = new RequestWindow(session.getLastRequestNumber(), granted);
-        } else if (session.getSessionId() <= opened.getSessionId()) {
+        if (opened != null) {
+            if (session.getSessionId() > opened.getSessionId() && loss == null) {
+                lose("session expired or was taken over by another process: clientId=" + clientId);
+            }
             return false;
-        } else {
-            numbered.restart();
         }
+        int granted = Math.max(1, Math.min(window, session.getWindow()));
+        queue.reduce(window - granted);
+        numbered = new RequestWindow(session.getLastRequestNumber(), granted);
         opened = session;
         return true;
     }
@@ -194,29 +194,25 @@ final class ClientSession {
 
     private void onOutcome(OutcomeReader outcome) {
         RequestWindow numbers = numbered;
-        if (numbers == null || outcome.clientId() != clientId || loss != null) {
+        if (numbers == null || !isOfThisSession(outcome) || loss != null) {
             return;
         }
-        long number = outcome.requestNumber();
         switch (outcome.kind()) {
-            case OUT_OF_ORDER -> {
-                long expected = outcome.expectedRequestNumber();
-                if (isOfThisSession(outcome) && !numbers.onOutOfOrder(number, expected, !outcome.isProvisional())) {
-                    lose("the group has lost released results, from requestNumber=" + expected
-                            + " on; this can happen when a majority crashes at a release level below 'committed'");
-                }
-            }
-            case SESSION_EXPIRED -> {
-                if (isOfThisSession(outcome)) {
-                    lose("session expired");
-                }
-            }
-            case SESSION_SUPERSEDED -> {
-                if (isOfThisSession(outcome)) {
-                    lose("session was taken over by another process: clientId=" + clientId);
-                }
-            }
+            case OUT_OF_ORDER -> onOutOfOrder(numbers, outcome);
+            case SESSION_EXPIRED -> lose("session expired");
+            case SESSION_SUPERSEDED -> lose("session was taken over by another process: clientId=" + clientId);
             default -> onResult(numbers, outcome);
+        }
+    }
+
+    private void onOutOfOrder(RequestWindow numbers, OutcomeReader outcome) {
+        if (outcome.settlement() != Settlement.SETTLEMENT_UNSPECIFIED) {
+            return; // older nodes settle it, but the request has been resent since
+        }
+        long expected = outcome.expectedRequestNumber();
+        if (!numbers.onOutOfOrder(outcome.requestNumber(), expected, !outcome.isProvisional())) {
+            lose("the group has lost released results, from requestNumber=" + expected
+                    + " on; this can happen when a majority crashes at a release level below 'committed'");
         }
     }
 
@@ -257,8 +253,7 @@ final class ClientSession {
         }
         Result provisional = request.provisional;
         OutcomeKind failure = request.provisionalFailure;
-        request.provisional = null;
-        request.provisionalFailure = null;
+        request.forgetProvisional();
         if (settlement == Settlement.CONFIRMED && request.hasFailed()) {
             numbers.settle(number); // the caller has stopped waiting and the result was dropped; do not resend forever
         } else if (settlement == Settlement.CONFIRMED && provisional != null) {
@@ -274,12 +269,14 @@ final class ClientSession {
     }
 
     /**
-     * Whether the outcome belongs to this session, rather than to a replaced session or an earlier process with the
-     * same client id. Session id 0 means unspecified and is accepted.
+     * Whether the outcome belongs to this session. Older nodes also send the outcomes of other processes with the same
+     * client id, which use the same request numbers. Session id 0 means unspecified and is accepted.
      */
     private boolean isOfThisSession(OutcomeReader outcome) {
         long sessionId = outcome.sessionId();
-        return opened != null && (sessionId == 0 || sessionId == opened.getSessionId());
+        return opened != null
+                && outcome.clientId() == clientId
+                && (sessionId == 0 || sessionId == opened.getSessionId());
     }
 
     /** Returns the exception for a final outcome that has no result. */

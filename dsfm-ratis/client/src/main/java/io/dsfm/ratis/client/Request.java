@@ -103,6 +103,11 @@ final class Request extends CompletableFuture<Result> {
         onReleased(result);
     }
 
+    void forgetProvisional() {
+        provisional = null;
+        provisionalFailure = null;
+    }
+
     /** Completes the request with its final result. */
     void onSettled(Result result) {
         input = null;

@@ -131,17 +131,19 @@ final class RequestWindow {
     }
 
     /**
-     * Records that a request was not executed because the group expects a lower number. Earlier transmissions from that
-     * number on did not arrive either, and are marked for resending.
+     * Records that a transmission was not executed because the group expects a lower number, and marks the requests from
+     * that number on for resending. The request may still be executed: the outcome need not be that of its latest
+     * transmission, because a new leader repeats the outcomes that it had not released yet.
      *
      * @param isFinal false if the outcome is provisional, so that a later entry may overturn it
      * @return false if the group expects a number that it had already answered, which means it has lost that result
      */
     boolean onOutOfOrder(long number, long expectedNumber, boolean isFinal) {
         Request request = get(number);
-        if (request == null || !onRefused(number)) {
+        if (request == null || !request.inFlight) {
             return true;
         }
+        becomeUnknown(request);
         if (isFinal && expectedNumber < lowest && isProvablyFresh(request)) {
             return false;
         }
@@ -175,9 +177,13 @@ final class RequestWindow {
         }
     }
 
-    /** Marks all unsettled requests for resending, because no responses to them will arrive. */
+    /**
+     * Marks all unsettled requests for resending, because no responses to them will arrive. Their provisional outcomes
+     * may be revoked unnoticed, so a later confirmation must not apply to them.
+     */
     void restart() {
         forEach(request -> {
+            request.forgetProvisional();
             if (request.inFlight) {
                 becomeUnknown(request);
             }

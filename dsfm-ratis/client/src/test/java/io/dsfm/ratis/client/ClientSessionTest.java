@@ -13,6 +13,7 @@ import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.proto.Settlement;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
+import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -290,19 +291,94 @@ class ClientSessionTest {
     }
 
     @Test
-    void keepsTheNewerSessionWhenItsOwnOpeningWasExecutedTwice() {
+    void keepsItsSessionWhenItsOpeningWasExecutedTwice() {
+        session.onOpened(opened(1));
+
+        assertThat(session.onOpened(opened(1))).isFalse();
+
+        assertThat(session.loss()).isNull();
+    }
+
+    /** Session 2 has used number 1, so a resend in session 3 would get the other process's cached result. */
+    @Test
+    void losesItsSessionWhenItsResentOpeningWasExecutedAfterATakeover() {
         session.onOpened(opened(1));
         Request request = submit(100);
         numbers();
 
-        assertThat(session.onOpened(opened(2))).isTrue();
-        onOutcome(outcome(1, OutcomeKind.SESSION_SUPERSEDED));
+        session.onOpened(opened(3).toBuilder().setLastRequestNumber(1).build());
 
-        assertThat(session.loss()).isNull();
-        assertThat(nextBatch().getRequests(0).getSessionId()).isEqualTo(2);
-        onOutcome(outcome(1, OutcomeKind.EXECUTED));
-        assertThat(request.join().requestNumber()).isEqualTo(1);
-        assertThat(session.onOpened(opened(1))).isFalse();
+        assertThat(failureOf(request)).isInstanceOf(SessionLostException.class);
+    }
+
+    @Test
+    void ignoresEveryOutcomeOfAnotherSession() {
+        session.onOpened(opened(1));
+        Request request = submit(100);
+        Submission submission = request.newSubmission();
+        numbers();
+
+        for (OutcomeKind kind : EnumSet.complementOf(EnumSet.of(OutcomeKind.UNRECOGNIZED))) {
+            Outcome foreign = outcome(1, kind).toBuilder().setSessionId(2).build();
+            onOutcome(foreign);
+            onOutcome(foreign.toBuilder().setProvisional(true).build());
+            onOutcome(foreign.toBuilder().setSettlement(Settlement.CONFIRMED).build());
+            onOutcome(foreign.toBuilder().setSettlement(Settlement.REVOKED).build());
+        }
+
+        assertThat(submission.released()).isNotDone();
+        assertThat(numbers()).isEmpty();
+    }
+
+    /** The next leader executed the input again, and its provisional result was lost with another connection. */
+    @Test
+    void aConfirmationDoesNotApplyToAProvisionalResultFromAnEarlierConnection() {
+        session.onOpened(opened(1));
+        Request request = submit(100);
+        numbers();
+        Outcome executed = outcome(1, OutcomeKind.EXECUTED);
+        onOutcome(executed.toBuilder().setSequence(7).setProvisional(true).build());
+        session.restart();
+        numbers();
+
+        onOutcome(executed.toBuilder()
+                .setSequence(9)
+                .setSettlement(Settlement.CONFIRMED)
+                .build());
+
+        assertThat(request).isNotDone();
+        assertThat(numbers()).containsExactly(1L);
+    }
+
+    /** A new leader releases the outcome of the first transmission again, after it has accepted the second. */
+    @Test
+    void aRequestThatWasOutOfOrderMayBeExecutedOnceItIsResent() {
+        session.onOpened(opened(1));
+        submit(200);
+        Request request = submit(100);
+        numbers();
+        onOutcome(outOfOrder(2, 1));
+        assertThat(numbers()).containsExactly(1L, 2L);
+
+        onOutcome(outOfOrder(2, 1));
+        session.expire(100, "leader=n2");
+
+        assertThat(failureOf(request)).isInstanceOf(IndeterminateException.class);
+    }
+
+    @Test
+    void ignoresTheSettlementOfAnOutOfOrderOutcome() {
+        session.onOpened(opened(1));
+        submit(100);
+        submit(100);
+        numbers();
+        onOutcome(outOfOrder(2, 1).toBuilder().setProvisional(true).build());
+        assertThat(numbers()).containsExactly(1L, 2L);
+
+        onOutcome(
+                outOfOrder(2, 0).toBuilder().setSettlement(Settlement.CONFIRMED).build());
+
+        assertThat(numbers()).isEmpty();
     }
 
     @Test
@@ -334,8 +410,12 @@ class ClientSessionTest {
     }
 
     private static RefusedException.Reason reasonOf(Request request) {
+        return ((RefusedException) failureOf(request)).reason();
+    }
+
+    private static Throwable failureOf(Request request) {
         assertThat(request).isDone();
-        return ((RefusedException) request.handle((result, failure) -> failure).join()).reason();
+        return request.handle((result, failure) -> failure).join();
     }
 
     private void onOutcome(Outcome outcome) {
@@ -370,6 +450,12 @@ class ClientSessionTest {
                 .setSessionId(1)
                 .setRequestNumber(number)
                 .setKind(kind)
+                .build();
+    }
+
+    private static Outcome outOfOrder(long number, long expected) {
+        return outcome(number, OutcomeKind.OUT_OF_ORDER).toBuilder()
+                .setExpectedRequestNumber(expected)
                 .build();
     }
 

@@ -72,7 +72,6 @@ class RequestWindowTest {
 
         assertThat(send()).containsExactly(12L, 13L, 14L, 15L);
         assertThat(window.get(12).mayBeInLog).isTrue();
-        assertThat(window.get(13).mayBeInLog).isFalse();
     }
 
     /** Each transmission has one outcome, and those of before the result may still be on their way. */

@@ -56,7 +56,7 @@ public interface NodeService {
     Refusal refusal();
 
     /**
-     * Opens a session through the log and attaches the sink to the client, replacing any earlier sink. The response is
+     * Opens a session through the log and attaches the sink to that session. The response is
      * {@link OutcomeSink#onSessionOpened}.
      *
      * @return the refusal, or null if the request was accepted
@@ -64,8 +64,8 @@ public interface NodeService {
     @Nullable
     Refusal openSession(OpenSession request, OutcomeSink sink);
 
-    /** Attaches the sink to a client that has reconnected with an open session. Later results go to this sink. */
-    void attach(long clientId, OutcomeSink sink);
+    /** Attaches the sink to a client's session. Later outcomes of that session, and of no other, go to this sink. */
+    void attach(long clientId, long sessionId, OutcomeSink sink);
 
     /**
      * Detaches the sink of a closed connection from the clients that still use it.

@@ -211,7 +211,9 @@ final class RequestAdapter {
                         .build());
                 return;
             }
-            node.attach(clientId, sink);
+        }
+        if (gate.changeSession(clientId, request.sessionId())) {
+            node.attach(clientId, request.sessionId(), sink);
         }
         Refusal refusal = gate.check(request);
         if (refusal != null) {
@@ -227,6 +229,7 @@ final class RequestAdapter {
     private void onOpenSession(OpenSession request) {
         Refusal refusal = addClient(request.getClientId());
         if (refusal == null) {
+            gate.changeSession(request.getClientId(), SubmitGate.NO_SESSION);
             refusal = node.openSession(request, sink);
         }
         if (refusal != null) {

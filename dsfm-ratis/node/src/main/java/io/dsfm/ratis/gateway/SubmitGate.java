@@ -21,6 +21,9 @@ final class SubmitGate {
     /** The maximum number of clients per connection. */
     static final int CLIENTS = 1_024;
 
+    /** The session of a client that has not submitted anything since it last asked for one. */
+    static final long NO_SESSION = 0;
+
     /** No refused request. Request numbers are positive. */
     private static final long NONE = 0;
 
@@ -31,6 +34,8 @@ final class SubmitGate {
     private static final class Client {
         /** The lowest refused request number that has not been resent, or {@link #NONE}. */
         private long refusedFrom = NONE;
+
+        private long sessionId = NO_SESSION;
     }
 
     /** Creates the gate. {@code keyCheck} returns the refusal of a well-formed idempotency key, or null. */
@@ -62,13 +67,26 @@ final class SubmitGate {
         return true;
     }
 
+    /** Records the session that a registered client uses, and returns whether it differs from the previous one. */
+    boolean changeSession(long clientId, long sessionId) {
+        Client client = client(clientId);
+        boolean isChanged = client.sessionId != sessionId;
+        client.sessionId = sessionId;
+        return isChanged;
+    }
+
+    private Client client(long clientId) {
+        Client client = clients.get(clientId);
+        if (client == null) {
+            throw new IllegalStateException("client not added: clientId=" + clientId);
+        }
+        return client;
+    }
+
     /** Returns the refusal for a registered client's request, or null if it may be submitted. */
     @Nullable
     Refusal check(SubmitReader request) {
-        Client client = clients.get(request.clientId());
-        if (client == null) {
-            throw new IllegalStateException("client not added: clientId=" + request.clientId());
-        }
+        Client client = client(request.clientId());
         long number = request.requestNumber();
         if (client.refusedFrom <= request.acknowledgedThrough()) {
             // An earlier transmission of the refused request succeeded, so the client will not resend it.

@@ -181,7 +181,9 @@ final class NodeBackend implements NodeService {
                     .setLeader(leader())
                     .build();
         }
-        attach(request.getClientId(), sink);
+        execution
+                .release()
+                .attachOpening(request.getClientId(), request.getCorrelationId(), owners.of(sink.clientName()), sink);
         Input.OpenSession open = new Input.OpenSession(request.getClientId(), request.getCorrelationId(), sender(sink));
         if (!inputPath.offer(open, sink)) {
             return refusal();
@@ -191,8 +193,8 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public void attach(long clientId, OutcomeSink sink) {
-        execution.release().attach(clientId, owners.of(sink.clientName()), sink);
+    public void attach(long clientId, long sessionId, OutcomeSink sink) {
+        execution.release().attach(clientId, sessionId, owners.of(sink.clientName()), sink);
     }
 
     @Override

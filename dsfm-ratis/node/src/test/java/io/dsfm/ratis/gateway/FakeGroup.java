@@ -50,6 +50,7 @@ public final class FakeGroup implements AutoCloseable {
 
     private static final class Session {
         private long sessionId;
+        private long openedBy;
         private long lastNumber;
         private final TreeMap<Long, Outcome> answers = new TreeMap<>();
     }
@@ -112,7 +113,10 @@ public final class FakeGroup implements AutoCloseable {
     /** Opens a session, as the log would; release thread. */
     SessionOpened open(long clientId, long correlationId) {
         Session session = sessions.computeIfAbsent(clientId, id -> new Session());
-        session.sessionId = ++lastSessionId;
+        if (session.sessionId == 0 || session.openedBy != correlationId) {
+            session.sessionId = ++lastSessionId;
+            session.openedBy = correlationId;
+        }
         index++;
         return SessionOpened.newBuilder()
                 .setCorrelationId(correlationId)

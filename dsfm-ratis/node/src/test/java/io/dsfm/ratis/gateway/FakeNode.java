@@ -281,7 +281,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
     }
 
     @Override
-    public void attach(long clientId, OutcomeSink sink) {
+    public void attach(long clientId, long sessionId, OutcomeSink sink) {
         sinks.put(clientId, sink);
     }
 

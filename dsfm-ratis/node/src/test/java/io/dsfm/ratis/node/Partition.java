@@ -62,6 +62,11 @@ final class Partition {
         lacking.put(node, leader);
     }
 
+    /** Ends {@link #withhold} on all nodes. */
+    void stopWithholding() {
+        lacking.clear();
+    }
+
     /** As if the node's process had been killed: its links are reset, and nothing listens at its address. */
     void die(String node) {
         dead.add(node);

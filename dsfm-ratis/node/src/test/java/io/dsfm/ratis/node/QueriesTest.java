@@ -209,7 +209,7 @@ final class QueriesTest {
                 });
         instances.forEach(instance -> instance.start((ordinal, position) -> false, new Listener()));
         release.onLeader(1, true);
-        release.attach(CLIENT, Owner.NONE, sink);
+        release.attachOpening(CLIENT, 1, Owner.NONE, sink);
         append(InputBatch.of(1, 1, 0, List.of(new Input.OpenSession(CLIENT, 1)), new byte[0]));
         feed.onCommitted(new EntryId(1, 1));
         TestGroup.eventually("the session", () -> {

@@ -10,23 +10,37 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes outcomes to client connections. Several senders may use the same client id, although only its owner's requests
- * take effect. Each sender has its own sink, so that none receives another's outcomes.
+ * Routes outcomes to client connections. Several processes may use the same client id, and they use the same request
+ * numbers. A connection therefore receives only the outcomes of its own sender and session.
  *
  * <p>Threading: one thread.
  */
 final class ClientSinks {
 
-    /** One sink per sender, in attachment order. There is almost always just one. */
+    /** The session id of a connection that is waiting for its session. */
+    static final long NO_SESSION = 0;
+
+    /** The correlation id of every outcome that does not answer an attempt to open a session. */
+    static final long NO_CORRELATION = 0;
+
+    /** In attachment order. There is almost always just one. */
     private final Long2ObjectHashMap<List<Attached>> byClient = new Long2ObjectHashMap<>();
 
-    private record Attached(Owner sender, OutcomeSink sink) {}
+    /**
+     * A connection, and the session that it uses or the correlation id under which it has asked for one.
+     *
+     * @param missedPosition the last outcome that was released before the connection was attached
+     */
+    record Attached(Owner sender, long sessionId, long correlationId, OutcomeSink sink, long missedPosition) {}
 
-    /** Attaches a sink, replacing the sender's previous one. */
-    void attach(long clientId, Owner sender, OutcomeSink sink) {
+    /**
+     * Attaches a connection, which takes precedence over earlier ones. Those stay until they are detached, because two
+     * connections may attach in the opposite order to that in which the gateway chose which one to close.
+     */
+    void attach(long clientId, Attached connection) {
         List<Attached> attached = byClient.computeIfAbsent(clientId, unknown -> new ArrayList<>(1));
-        attached.removeIf(before -> before.sender.equals(sender));
-        attached.add(new Attached(sender, sink));
+        attached.removeIf(before -> before.sink == connection.sink);
+        attached.add(connection);
     }
 
     void detach(long clientId, OutcomeSink sink) {
@@ -39,13 +53,15 @@ final class ClientSinks {
         }
     }
 
-    /** The sender's sink, or the newest sink if the log does not record senders; null if there is none. */
+    /** The newest matching connection, or null. Any sender matches if the log does not record senders. */
     @Nullable
-    OutcomeSink find(long clientId, Owner sender) {
+    Attached find(long clientId, long sessionId, long correlationId, Owner sender) {
         List<Attached> attached = byClient.get(clientId);
         for (int i = attached == null ? -1 : attached.size() - 1; i >= 0; i--) {
-            if (attached.get(i).sender.agreesWith(sender)) {
-                return attached.get(i).sink;
+            Attached one = attached.get(i);
+            boolean isSameSession = one.sessionId == sessionId && one.correlationId == correlationId;
+            if (isSameSession && one.sender.agreesWith(sender)) {
+                return one;
             }
         }
         return null;

@@ -364,9 +364,14 @@ public final class ReleaseAgent {
         withPublisher(to -> to.settings(settings));
     }
 
-    /** Routes the outcomes of this client and sender to {@code sink}. */
-    public void attach(long clientId, Owner sender, OutcomeSink sink) {
-        withPublisher(to -> to.attach(clientId, sender, sink));
+    /** Routes the outcomes of this session and sender to {@code sink}. */
+    public void attach(long clientId, long sessionId, Owner sender, OutcomeSink sink) {
+        withPublisher(to -> to.attach(clientId, sessionId, sender, sink));
+    }
+
+    /** Routes the outcome of an attempt to open a session to {@code sink}, and then the outcomes of that session. */
+    public void attachOpening(long clientId, long correlationId, Owner sender, OutcomeSink sink) {
+        withPublisher(to -> to.attachOpening(clientId, correlationId, sender, sink));
     }
 
     /** Stops routing these clients' outcomes to {@code sink}. */

@@ -1,5 +1,8 @@
 package io.dsfm.ratis.node.release;
 
+import static io.dsfm.ratis.node.release.ClientSinks.NO_CORRELATION;
+import static io.dsfm.ratis.node.release.ClientSinks.NO_SESSION;
+
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.core.Outcome;
@@ -10,6 +13,7 @@ import io.dsfm.ratis.core.ReleaseEffects;
 import io.dsfm.ratis.core.ResultRun;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.gateway.OutcomeSink;
+import io.dsfm.ratis.node.release.ClientSinks.Attached;
 import io.dsfm.ratis.node.results.StreamAgent;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.MissingRight;
@@ -40,6 +44,7 @@ public final class ResultPublisher implements ReleaseEffects {
     private final Counter keyRetries = new Counter();
     private final Counter keyRefusals = new Counter();
     private Settings settings = Settings.INITIAL;
+    private long releasedPosition;
     private long finalSequence;
     private long finalChainDigest = Digest64.EMPTY;
     private long provisional;
@@ -57,6 +62,7 @@ public final class ResultPublisher implements ReleaseEffects {
 
     @Override
     public void release(OutcomeRun run, boolean isProvisional) {
+        releasedPosition = run.lastPosition();
         if (isProvisional) {
             provisional += run.size();
         } else {
@@ -73,10 +79,11 @@ public final class ResultPublisher implements ReleaseEffects {
     }
 
     private void sendAll(ResultRun run, boolean isProvisional) {
-        OutcomeSink sink = null;
+        Attached to = null;
         for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
-            sink = sinkAt(run, position, sink);
-            if (sink != null) {
+            to = connectionAt(run, position, to);
+            if (to != null) {
+                OutcomeSink sink = to.sink();
                 sink.onResult(
                         run.clientIdAt(position),
                         run.sessionIdAt(position),
@@ -92,10 +99,13 @@ public final class ResultPublisher implements ReleaseEffects {
     }
 
     private void confirmAll(ResultRun run) {
-        OutcomeSink sink = null;
+        Attached to = null;
         for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
-            sink = sinkAt(run, position, sink);
-            if (sink != null) {
+            to = connectionAt(run, position, to);
+            if (to != null && position <= to.missedPosition()) {
+                settle(run.at(position), Settlement.CONFIRMED);
+            } else if (to != null) {
+                OutcomeSink sink = to.sink();
                 sink.onConfirmed(
                         run.clientIdAt(position),
                         run.sessionIdAt(position),
@@ -107,28 +117,38 @@ public final class ResultPublisher implements ReleaseEffects {
     }
 
     /**
-     * Returns the sink of a result's client, or null, and marks it for the next flush.
+     * Returns the connection of a result's session, or null, and marks it for the next flush.
      *
-     * @param previous the sink of the preceding result, which saves the lookup if the client is the same
+     * @param previous the connection of the preceding result, which saves the lookup if the client is the same
      */
-    private @Nullable OutcomeSink sinkAt(ResultRun run, long position, @Nullable OutcomeSink previous) {
+    private @Nullable Attached connectionAt(ResultRun run, long position, @Nullable Attached previous) {
         long clientId = run.clientIdAt(position);
         if (position > run.firstPosition() && clientId == run.clientIdAt(position - 1)) {
             return previous;
         }
-        OutcomeSink sink = sinks.find(clientId, run.owner());
-        if (sink != null) {
-            unflushed.add(sink);
+        Attached to = sinks.find(clientId, run.sessionIdAt(position), NO_CORRELATION, run.owner());
+        if (to != null) {
+            unflushed.add(to.sink());
         }
-        return sink;
+        return to;
+    }
+
+    private @Nullable Attached connectionOf(Outcome outcome) {
+        long sessionId = outcome.kind() == OutcomeKind.SESSION_OPENED ? NO_SESSION : outcome.sessionId();
+        return outcome.kind() == OutcomeKind.TIMER_FIRED
+                ? null
+                : sinks.find(outcome.clientId(), sessionId, outcome.correlationId(), outcome.owner());
     }
 
     private void send(Outcome outcome, boolean isProvisional) {
-        OutcomeSink sink = sinks.find(outcome.clientId(), outcome.owner());
-        if (sink == null || outcome.kind() == OutcomeKind.TIMER_FIRED) {
+        Attached to = connectionOf(outcome);
+        if (to == null) {
             return;
         }
-        if (outcome.kind() == OutcomeKind.KEY_REPEATED) {
+        OutcomeSink sink = to.sink();
+        if (outcome.kind() == OutcomeKind.SESSION_OPENED) {
+            attach(outcome.clientId(), outcome.sessionId(), to.sender(), sink);
+        } else if (outcome.kind() == OutcomeKind.KEY_REPEATED) {
             keyRetries.inc();
         } else if (outcome.kind() == OutcomeKind.KEY_TABLE_FULL) {
             keyRefusals.inc();
@@ -208,11 +228,15 @@ public final class ResultPublisher implements ReleaseEffects {
     }
 
     private void settle(Outcome outcome, Settlement settlement) {
-        OutcomeSink sink = sinks.find(outcome.clientId(), outcome.owner());
-        if (sink != null && outcome.kind() != OutcomeKind.TIMER_FIRED) {
-            sink.onOutcome(OutcomePublisher.settlement(outcome, settlement));
-            unflushed.add(sink);
+        Attached to = connectionOf(outcome);
+        // A request that was out of order has been resent, and older clients take the settlement for another refusal.
+        if (to == null || outcome.kind() == OutcomeKind.OUT_OF_ORDER) {
+            return;
         }
+        // A client that missed the provisional outcome may hold a different one, from an earlier leader.
+        boolean isMissed = settlement == Settlement.CONFIRMED && outcome.position() <= to.missedPosition();
+        to.sink().onOutcome(OutcomePublisher.settlement(outcome, isMissed ? Settlement.ABANDONED : settlement));
+        unflushed.add(to.sink());
     }
 
     void flush() {
@@ -233,11 +257,15 @@ public final class ResultPublisher implements ReleaseEffects {
         settings = newSettings;
     }
 
-    void attach(long clientId, Owner sender, OutcomeSink sink) {
-        sinks.attach(clientId, sender, sink);
+    void attach(long clientId, long sessionId, Owner sender, OutcomeSink sink) {
+        sinks.attach(clientId, new Attached(sender, sessionId, NO_CORRELATION, sink, releasedPosition));
     }
 
-    /** Detaches a closed connection from these clients, unless a newer connection has replaced it. */
+    void attachOpening(long clientId, long correlationId, Owner sender, OutcomeSink sink) {
+        sinks.attach(clientId, new Attached(sender, NO_SESSION, correlationId, sink, releasedPosition));
+    }
+
+    /** Detaches a closed connection from these clients. */
     void detach(long[] clientIds, OutcomeSink sink) {
         for (long clientId : clientIds) {
             sinks.detach(clientId, sink);

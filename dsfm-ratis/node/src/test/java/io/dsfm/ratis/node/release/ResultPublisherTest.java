@@ -35,10 +35,10 @@ final class ResultPublisherTest {
     void aConnectionThatGoesTakesOnlyTheClientsAlongThatAreStillItsOwn() {
         Sink goes = new Sink();
         Sink stays = new Sink();
-        publication.attach(1, Owner.NONE, goes);
-        publication.attach(2, Owner.NONE, goes);
-        publication.attach(2, Owner.NONE, stays);
-        publication.attach(3, Owner.NONE, stays);
+        publication.attach(1, 1, Owner.NONE, goes);
+        publication.attach(2, 1, Owner.NONE, goes);
+        publication.attach(2, 1, Owner.NONE, stays);
+        publication.attach(3, 1, Owner.NONE, stays);
 
         publication.detach(new long[] {1, 2}, goes);
         for (long client = 1; client <= 3; client++) {
@@ -47,6 +47,20 @@ final class ResultPublisherTest {
 
         assertThat(goes.clients).isEmpty();
         assertThat(stays.clients).containsExactly(2L, 3L);
+    }
+
+    /** Two event loops attach independently, so the connection that the gateway closes may be the last to attach. */
+    @Test
+    void aConnectionGetsItsOutcomesAgainWhenOneThatAttachedLaterGoes() {
+        Sink stays = new Sink();
+        Sink goes = new Sink();
+        publication.attach(1, 1, Owner.NONE, stays);
+        publication.attach(1, 1, Owner.NONE, goes);
+
+        publication.detach(new long[] {1}, goes);
+        release(1, Owner.NONE);
+
+        assertThat(stays.clients).containsExactly(1L);
     }
 
     private void release(long clientId, Owner sender) {
@@ -77,8 +91,8 @@ final class ResultPublisherTest {
         Owner mallory = new Owner(2, 2);
         Sink hers = new Sink();
         Sink his = new Sink();
-        publication.attach(1, alice, hers);
-        publication.attach(1, mallory, his);
+        publication.attach(1, 1, alice, hers);
+        publication.attach(1, 1, mallory, his);
 
         release(1, alice);
         assertThat(hers.clients).hasSize(1);
@@ -96,8 +110,8 @@ final class ResultPublisherTest {
     void whatNobodyIsKnownToHaveSentGoesToTheNewestConnection() {
         Sink older = new Sink();
         Sink newer = new Sink();
-        publication.attach(1, new Owner(1, 1), older);
-        publication.attach(1, new Owner(2, 2), newer);
+        publication.attach(1, 1, new Owner(1, 1), older);
+        publication.attach(1, 1, new Owner(2, 2), newer);
 
         release(1, Owner.NONE);
 
