@@ -27,6 +27,10 @@
     <dependencies>
         <dependency>
             <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-api-port-unshaded</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
             <artifactId>dsfm-bench</artifactId>
         </dependency>
         <dependency>

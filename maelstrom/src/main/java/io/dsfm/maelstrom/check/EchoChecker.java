@@ -4,16 +4,17 @@ import static io.dsfm.maelstrom.check.HistoryEvent.NEMESIS;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Checks that every echo returns its payload. As in Maelstrom, a failed echo is an error. Failures are excused while
- * nodes are killed or paused, which are faults that only the built-in harness injects.
+ * nodes are down or paused, which are faults that only the built-in harness injects.
  */
 final class EchoChecker implements Checker {
 
-    private static final Set<String> DOWN = Set.of("kill", "power-cut", "pause");
-    private static final Set<String> UP = Set.of("restart", "resume");
+    private static final String STOPPING_FAULTS = "(node-down|disk-(full|error|lost)|torn-write|bit-flip)";
+    private static final Pattern DOWN = Pattern.compile("kill|power-cut|pause|start-" + STOPPING_FAULTS);
+    private static final Pattern UP = Pattern.compile("restart|resume|stop-" + STOPPING_FAULTS);
 
     /** The range of history indexes during which nodes were down. */
     private record Outage(long start, long end) {}
@@ -41,10 +42,14 @@ final class EchoChecker implements Checker {
     private static List<Outage> outages(List<HistoryEvent> history) {
         List<Outage> outages = new ArrayList<>();
         long start = Operation.NEVER;
+        int active = 0;
         for (HistoryEvent event : history) {
-            if (event.process() == NEMESIS && DOWN.contains(event.function())) {
+            if (event.process() == NEMESIS && DOWN.matcher(event.function()).matches()) {
+                active++;
                 start = Math.min(start, event.index());
-            } else if (event.process() == NEMESIS && UP.contains(event.function())) {
+            } else if (event.process() == NEMESIS
+                    && UP.matcher(event.function()).matches()
+                    && --active == 0) {
                 outages.add(new Outage(start, event.index()));
                 start = Operation.NEVER;
             }

@@ -104,7 +104,7 @@ public final class BuiltinRun {
                 operations,
                 faults,
                 killed,
-                Outage.longest(events, options.nodeCount()),
+                Outage.longest(events),
                 messages,
                 verdict != null && verdict.isTruncatedTail());
         RunDirectory.finish(result);
@@ -170,6 +170,7 @@ public final class BuiltinRun {
                 options.nodes(),
                 options.faults(),
                 options.faultInterval(),
+                options.release().equals("committed") ? 1 : 2, // only committed survives the crash of a sole voter
                 new Random(seeds.nextLong()),
                 (function, description) -> history.add(
                         HistoryEvent.Type.INFO, HistoryEvent.NEMESIS, function, TextNode.valueOf(description), null));
@@ -177,7 +178,8 @@ public final class BuiltinRun {
         List<Worker> workers = new ArrayList<>();
         for (int thread = 0; thread < options.concurrency(); thread++) {
             String node = options.nodes().get(thread % options.nodeCount());
-            workers.add(new Worker(thread, options.concurrency(), node, timeout, workload, network, history));
+            workers.add(new Worker(
+                    thread, options.concurrency(), node, timeout, workload, network, history, nemesis.writes()));
         }
         ExecutorService threads = Executors.newFixedThreadPool(options.concurrency() + 1);
         try {

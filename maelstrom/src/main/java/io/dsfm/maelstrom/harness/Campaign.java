@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tests until a target number of faults has been injected. A test fails if its history is invalid, or if the group
+ * Runs tests until a target number of faults has been injected, or its time is up. A test fails if its history is invalid, or if the group
  * takes too long to serve again after a fault.
  *
  * <p>Threading: one thread schedules the tests, which run on a pool.
@@ -36,16 +36,19 @@ final class Campaign {
     private final Function<String, @Nullable Checker> checkers;
     private final PrintStream out;
     private final CampaignProgress progress;
+    private final long startNanos = System.nanoTime();
 
     /**
      * The parameters of a campaign. {@code timeLimit}, {@code ratePerSecond} and {@code faultInterval} apply to each
      * test.
      *
+     * @param duration how long the campaign may go on starting tests
      * @param groups the number of tests that run concurrently
      * @param seed determines the tests and their seeds
      */
     record Settings(
             CampaignGoal goal,
+            Duration duration,
             int groups,
             Duration timeLimit,
             double ratePerSecond,
@@ -102,7 +105,8 @@ final class Campaign {
     }
 
     private FaultKind.@Nullable Group nextGroup(int active) {
-        return active < settings.groups() && failures().size() < MAX_FAILURES ? progress.begin() : null;
+        boolean hasTime = Duration.ofNanos(System.nanoTime() - startNanos).compareTo(settings.duration()) < 0;
+        return hasTime && active < settings.groups() && failures().size() < MAX_FAILURES ? progress.begin() : null;
     }
 
     private record Finished(FaultKind.Group group, RunResult result) {}
@@ -119,7 +123,7 @@ final class Campaign {
         CampaignGoal goal = settings.goal();
         out.printf(
                 Locale.ROOT,
-                "%4d  %-8s kills %d/%d, links %d/%d, disks %d/%d, clocks %d/%d  outage %.1f s  %s%n",
+                "%4d  %-8s kills %d/%d, links %d/%d, disks %d/%d, clocks %d/%d, members %d/%d  outage %.1f s  %s%n",
                 progress.results().size(),
                 result.verdict(),
                 done.kills(),
@@ -130,6 +134,8 @@ final class Campaign {
                 goal.diskFaults(),
                 done.clockJumps(),
                 goal.clockJumps(),
+                done.memberChanges(),
+                goal.memberChanges(),
                 seconds(result.outage()),
                 result.options().summary());
         if (!hasPassed(result)) {

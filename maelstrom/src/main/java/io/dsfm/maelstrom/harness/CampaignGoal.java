@@ -11,11 +11,12 @@ import java.util.Map;
  * @param linkFaults partitions, slow links and flapping links
  * @param diskFaults disk failures, losses and corruptions
  * @param clockJumps clock jumps
+ * @param memberChanges membership changes
  */
-record CampaignGoal(int kills, int linkFaults, int diskFaults, int clockJumps) {
+record CampaignGoal(int kills, int linkFaults, int diskFaults, int clockJumps, int memberChanges) {
 
     CampaignGoal {
-        for (int each : List.of(kills, linkFaults, diskFaults, clockJumps)) {
+        for (int each : List.of(kills, linkFaults, diskFaults, clockJumps, memberChanges)) {
             if (each < 0) {
                 throw new IllegalArgumentException("invalid number of faults: " + each + ", accepted: 0 or more");
             }
@@ -28,7 +29,8 @@ record CampaignGoal(int kills, int linkFaults, int diskFaults, int clockJumps) {
                 results.stream().mapToInt(RunResult::killed).sum(),
                 count(results, FaultKind.Group.LINKS),
                 count(results, FaultKind.Group.DISKS),
-                count(results, FaultKind.Group.CLOCKS));
+                count(results, FaultKind.Group.CLOCKS),
+                count(results, FaultKind.Group.MEMBERS));
     }
 
     private static int count(List<RunResult> results, FaultKind.Group group) {
@@ -45,6 +47,7 @@ record CampaignGoal(int kills, int linkFaults, int diskFaults, int clockJumps) {
             case LINKS -> linkFaults;
             case DISKS -> diskFaults;
             case CLOCKS -> clockJumps;
+            case MEMBERS -> memberChanges;
         };
     }
 }

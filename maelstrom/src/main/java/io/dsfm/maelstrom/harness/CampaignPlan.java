@@ -26,12 +26,15 @@ final class CampaignPlan {
                     FaultKind.KILL,
                     FaultKind.RESTART_ALL,
                     FaultKind.PAUSE,
+                    FaultKind.CLOSED_LINKS,
                     FaultKind.CLOCK),
             FaultKind.Group.LINKS,
             List.of(
                     FaultKind.PARTITION,
                     FaultKind.PARTITION,
-                    FaultKind.PARTITION,
+                    FaultKind.CLOSED_LINKS,
+                    FaultKind.ISOLATED_LEADER,
+                    FaultKind.ISOLATED_LEADER,
                     FaultKind.SLOW_LINK,
                     FaultKind.FLAPPING_LINK,
                     FaultKind.KILL),
@@ -45,7 +48,18 @@ final class CampaignPlan {
                     FaultKind.BIT_FLIP,
                     FaultKind.POWER_ALL),
             FaultKind.Group.CLOCKS,
-            List.of(FaultKind.CLOCK, FaultKind.CLOCK, FaultKind.PARTITION, FaultKind.KILL));
+            List.of(FaultKind.CLOCK, FaultKind.CLOCK, FaultKind.PARTITION, FaultKind.KILL),
+            FaultKind.Group.MEMBERS,
+            List.of(
+                    FaultKind.MEMBERSHIP,
+                    FaultKind.MEMBERSHIP,
+                    FaultKind.MEMBERSHIP,
+                    FaultKind.MEMBERSHIP,
+                    FaultKind.ISOLATED_LEADER,
+                    FaultKind.PARTITION,
+                    FaultKind.CLOSED_LINKS,
+                    FaultKind.KILL,
+                    FaultKind.PAUSE));
 
     private static final List<String> WORKLOADS = List.of(
             "lin-kv",

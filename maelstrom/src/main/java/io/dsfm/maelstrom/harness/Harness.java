@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class Harness implements Callable<Integer> {
 
+    private static final Duration MATRIX_DURATION = Duration.ofMinutes(20);
     private static final int EXIT_UNEXPECTED = 1;
     private static final int EXIT_HARNESS_FAILED = 3;
 
@@ -50,9 +52,8 @@ public final class Harness implements Callable<Integer> {
 
     @Option(
             names = "--minutes",
-            defaultValue = "20",
-            description = "all: total duration in minutes (default: ${DEFAULT-VALUE})")
-    private double minutes;
+            description = "all, campaign: total duration in minutes (default: 20 for all, no limit for campaign)")
+    private @Nullable Double minutes;
 
     @Option(
             names = "--kills",
@@ -77,6 +78,12 @@ public final class Harness implements Callable<Integer> {
             defaultValue = "100",
             description = "campaign: number of clock jumps to inject (default: ${DEFAULT-VALUE})")
     private int clockJumps;
+
+    @Option(
+            names = "--member-changes",
+            defaultValue = "100",
+            description = "campaign: number of membership changes to make (default: ${DEFAULT-VALUE})")
+    private int memberChanges;
 
     @Option(
             names = "--groups",
@@ -140,6 +147,7 @@ public final class Harness implements Callable<Integer> {
             defaultValue = "none",
             description =
                     "comma-separated faults: partition, kill, power, pause, clock, restart-all, power-all, slow-link, flapping-link,"
+                            + " closed-links, isolated-leader, membership,"
                             + " disk-full, disk-slow, disk-error, disk-lost, torn-write, bit-flip, snapshot; or none"
                             + " (default: ${DEFAULT-VALUE})")
     private String nemesis = "";
@@ -219,7 +227,7 @@ public final class Harness implements Callable<Integer> {
         long startSeed = startSeed();
         out.println("seed of the matrix: " + startSeed);
         Matrix.MatrixOptions options = new Matrix.MatrixOptions(
-                seconds("minutes", minutes * 60),
+                minutes == null ? MATRIX_DURATION : seconds("minutes", minutes * 60),
                 1,
                 seconds("time-limit", timeLimit),
                 rate,
@@ -236,7 +244,8 @@ public final class Harness implements Callable<Integer> {
         long startSeed = startSeed();
         out.println("seed of the campaign: " + startSeed);
         Campaign.Settings settings = new Campaign.Settings(
-                new CampaignGoal(kills, linkFaults, diskFaults, clockJumps),
+                new CampaignGoal(kills, linkFaults, diskFaults, clockJumps, memberChanges),
+                minutes == null ? ChronoUnit.FOREVER.getDuration() : seconds("minutes", minutes * 60),
                 groups,
                 seconds("time-limit", timeLimit),
                 rate,

@@ -66,6 +66,8 @@ final class MatrixPlan {
             List.of(FaultKind.PAUSE),
             List.of(FaultKind.CLOCK),
             List.of(FaultKind.SNAPSHOT, FaultKind.KILL, FaultKind.PARTITION),
+            List.of(FaultKind.CLOSED_LINKS, FaultKind.ISOLATED_LEADER, FaultKind.KILL),
+            List.of(FaultKind.MEMBERSHIP, FaultKind.PARTITION, FaultKind.KILL),
             List.of(FaultKind.SLOW_LINK, FaultKind.FLAPPING_LINK),
             List.of(FaultKind.DISK_FULL, FaultKind.DISK_SLOW, FaultKind.DISK_ERROR),
             List.of(FaultKind.DISK_LOST, FaultKind.TORN_WRITE, FaultKind.BIT_FLIP),

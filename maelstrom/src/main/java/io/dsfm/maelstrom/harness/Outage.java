@@ -1,6 +1,7 @@
 package io.dsfm.maelstrom.harness;
 
 import io.dsfm.maelstrom.check.HistoryEvent;
+import io.dsfm.maelstrom.harness.fault.Nemesis;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,9 @@ public record Outage(Duration length, String after) {
 
     private static final Set<String> FAULT_STARTS = Set.of("kill", "power-cut", "pause", "clock-jump");
 
+    /** Events that accompany other faults. */
+    private static final Set<String> NOT_FAULTS = Set.of("snapshot", Nemesis.NO_QUORUM, Nemesis.QUORUM);
+
     /** No outage. */
     public static final Outage NONE = new Outage(Duration.ZERO, "");
 
@@ -24,29 +28,29 @@ public record Outage(Duration length, String after) {
         return length.compareTo(MAX_ACCEPTED) > 0;
     }
 
-    /** The longest outage in the history of a group with the given number of nodes. */
-    static Outage longest(List<HistoryEvent> history, int nodes) {
+    /** The longest outage in the history. */
+    static Outage longest(List<HistoryEvent> history) {
         Outage longest = NONE;
         String lastFault = "";
-        boolean isMajorityDead = false;
+        boolean lacksQuorum = false;
         long sinceNanos = -1;
         for (HistoryEvent event : history) {
             boolean isFault = event.process() == HistoryEvent.NEMESIS;
-            boolean isMajorityKilled = isFault && killsMajority(event, nodes);
-            if (isFault && !event.function().equals("snapshot")) { // a request precedes every other fault
+            boolean losesQuorum = event.function().equals(Nemesis.NO_QUORUM);
+            if (isFault && !NOT_FAULTS.contains(event.function())) {
                 lastFault = event.function() + " " + event.value().asText();
             }
-            boolean isOver = isMajorityKilled
-                    || !isMajorityDead && (event.type() == HistoryEvent.Type.OK || isFault && startsFault(event));
+            boolean isOver = losesQuorum
+                    || !lacksQuorum && (event.type() == HistoryEvent.Type.OK || isFault && startsFault(event));
             if (isOver && sinceNanos >= 0) {
                 Duration length = Duration.ofNanos(event.timeNanos() - sinceNanos);
                 longest = length.compareTo(longest.length()) > 0 ? new Outage(length, lastFault) : longest;
             }
-            if (isMajorityKilled) {
-                isMajorityDead = true;
+            if (losesQuorum) {
+                lacksQuorum = true;
                 sinceNanos = -1;
-            } else if (isOver || isMajorityDead && event.function().equals("restart")) {
-                isMajorityDead = false;
+            } else if (isOver || event.function().equals(Nemesis.QUORUM)) {
+                lacksQuorum = false;
                 sinceNanos = event.timeNanos();
             }
         }
@@ -55,10 +59,5 @@ public record Outage(Duration length, String after) {
 
     private static boolean startsFault(HistoryEvent event) {
         return event.function().startsWith("start-") || FAULT_STARTS.contains(event.function());
-    }
-
-    private static boolean killsMajority(HistoryEvent event, int nodes) {
-        boolean isDeath = event.function().equals("kill") || event.function().equals("power-cut");
-        return isDeath && event.value().asText().split(",", -1).length > nodes / 2;
     }
 }

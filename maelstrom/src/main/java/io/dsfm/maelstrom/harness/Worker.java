@@ -2,6 +2,7 @@ package io.dsfm.maelstrom.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
+import io.dsfm.maelstrom.harness.fault.WriteGate;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.RpcClient;
 import io.dsfm.maelstrom.harness.net.RpcException;
@@ -38,6 +39,7 @@ final class Worker {
     private final Workload workload;
     private final Network network;
     private final HistoryRecorder history;
+    private final WriteGate writes;
 
     private int process;
     private @Nullable RpcClient rpc;
@@ -50,7 +52,8 @@ final class Worker {
             Duration timeout,
             Workload workload,
             Network network,
-            HistoryRecorder history) {
+            HistoryRecorder history,
+            WriteGate writes) {
         this.thread = thread;
         this.concurrency = concurrency;
         this.node = node;
@@ -58,6 +61,7 @@ final class Worker {
         this.workload = workload;
         this.network = network;
         this.history = history;
+        this.writes = writes;
         this.process = thread;
     }
 
@@ -107,7 +111,10 @@ final class Worker {
         return null;
     }
 
-    /** Performs the given operation, or the workload's next one if null. Returns the result, or null on failure. */
+    /**
+     * Performs the given operation, or the workload's next one if null. Returns the result, or null if the operation failed or
+     * was skipped in a phase with only reads.
+     */
     private @Nullable JsonNode perform(@Nullable Invocation given) throws InterruptedException {
         RpcClient openRpc = rpc;
         WorkloadClient openClient = client;
@@ -120,6 +127,9 @@ final class Worker {
         Invocation operation;
         synchronized (workload) {
             operation = openClient.prepare(given == null ? workload.next(thread) : given);
+        }
+        if (operation.hasEffect() && !writes.isOpen(node)) {
+            return null;
         }
         history.add(HistoryEvent.Type.INVOKE, process, operation.function(), operation.value(), null);
         try {

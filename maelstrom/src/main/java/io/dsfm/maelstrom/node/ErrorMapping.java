@@ -20,7 +20,7 @@ final class ErrorMapping {
     /** The error for a failed update. */
     static ErrorCode ofUpdate(Throwable failure) {
         Throwable cause = cause(failure);
-        return cause instanceof RefusedException || cause instanceof WindowFullException
+        return cause instanceof RefusedException || cause instanceof NotExecutedException
                 ? ErrorCode.TEMPORARILY_UNAVAILABLE
                 : ErrorCode.CRASH;
     }

@@ -14,13 +14,15 @@ import io.dsfm.ratis.node.Surroundings;
 import io.dsfm.ratis.wire.LocalTransport;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wires together everything that starts with Maelstrom's {@code init}: the DSFM node, its peer network, its client
- * session with the group, and the handler for Maelstrom's clients.
+ * sessions with the group, and the handler for Maelstrom's clients.
  *
  * <p>Threading: messages arrive on one thread.
  */
@@ -42,6 +44,10 @@ final class GroupNode implements AutoCloseable {
     private final MaelstromNetwork network;
     private final DsfmNode node;
     private final GroupSession session;
+    private final ApiPortSession apiPort;
+    private final @Nullable ReadPhases readPhases;
+    private final AdminClient admin;
+    private final List<String> others;
     private final RequestHandler requests;
     private volatile long clockOffsetMillis;
 
@@ -57,10 +63,7 @@ final class GroupNode implements AutoCloseable {
             throw new IllegalArgumentException("invalid node_ids: node=" + self + ", nodes=" + all + ", accepted: 1 to "
                     + MAX_NODES + " ids, including the node's own");
         }
-        List<NodeConfig.Member> members = all.stream()
-                .map(id -> new NodeConfig.Member(id, new HostPort(id, RAFT_PORT), new HostPort(id, CLIENT_PORT)))
-                .toList();
-        List<String> others = all.stream().filter(id -> !id.equals(self)).toList();
+        others = all.stream().filter(id -> !id.equals(self)).toList();
         clockOffsetMillis = options.clockOffsetMillis();
         LocalTransport transport = new LocalTransport();
         rpc = new PeerRpc(self, others, run, options.hold(), new Router(), out);
@@ -69,8 +72,8 @@ final class GroupNode implements AutoCloseable {
         StateMachineCatalog catalog = new StateMachineCatalog(options.providers());
         try {
             node = DsfmNode.launch(
-                    config(self, members, directory, options),
-                    false,
+                    config(self, all, directory, options),
+                    options.isJoining(),
                     catalog,
                     new Surroundings(network, transport, this::wallClockNanos));
         } catch (ConfigException | DamagedDataException | NodeStartException | RuntimeException e) {
@@ -81,27 +84,39 @@ final class GroupNode implements AutoCloseable {
         others.forEach(other -> tunnels.open(other, new HostPort(other, CLIENT_PORT)));
         AtomicLong clientIds = new AtomicLong((run * all.size() + all.indexOf(self)) * CLIENTS_PER_MILLI);
         session = new GroupSession(
-                members.stream().map(NodeConfig.Member::clientAddress).toList(),
+                all.stream().map(id -> member(id).clientAddress()).toList(),
                 GROUP,
                 transport,
                 clientIds::incrementAndGet,
                 MAX_DEADLINE,
                 options.layer());
-        requests = new RequestHandler(self, session, options, out, System::nanoTime);
+        apiPort = new ApiPortSession(session::connect);
+        RequestHandler.Group paths = switch (options.client()) {
+            case "java" -> session;
+            case "api-port" -> apiPort;
+            default -> new Alternation(List.of(session, apiPort));
+        };
+        readPhases = options.hasReadPhases() ? new ReadPhases(paths, rpc, others, this::setClosed) : null;
+        admin = new AdminClient(transport, tunnels.eventLoop(), member(self).clientAddress());
+        requests = new RequestHandler(self, readPhases == null ? paths : readPhases, options, out, System::nanoTime);
     }
 
-    private static NodeConfig config(
-            String self, List<NodeConfig.Member> members, Path directory, NodeOptions options) {
+    /** A node with its addresses, which exist only inside the processes. */
+    static NodeConfig.Member member(String id) {
+        return new NodeConfig.Member(id, new HostPort(id, RAFT_PORT), new HostPort(id, CLIENT_PORT));
+    }
+
+    private static NodeConfig config(String self, List<String> all, Path directory, NodeOptions options) {
         NodeConfig.Limits limits = NodeConfig.Limits.DEFAULT;
         NodeConfig.Timeouts timeouts = NodeConfig.Timeouts.DEFAULT;
-        int position = members.stream().map(NodeConfig.Member::node).toList().indexOf(self);
+        List<String> members = options.members().isEmpty() ? all : options.members();
         return new NodeConfig(
                 GROUP,
                 self,
                 directory,
-                members,
+                members.stream().map(GroupNode::member).toList(),
                 options.providers().get(0).application(),
-                options.variantsOf(position),
+                options.variantsOf(all.indexOf(self)),
                 options.release(),
                 NodeConfig.Arbitration.DEFAULT,
                 timeouts.withElection(options.electionMin(), options.electionMax())
@@ -132,6 +147,20 @@ final class GroupNode implements AutoCloseable {
         }
     }
 
+    /** Closes the links to these peers, and opens all others. */
+    void closeLinks(Collection<String> peers) {
+        others.forEach(other -> setClosed(other, peers.contains(other)));
+    }
+
+    private void setClosed(String peer, boolean isClosed) {
+        network.setClosed(peer, isClosed);
+        tunnels.setClosed(peer, isClosed);
+    }
+
+    AdminClient admin() {
+        return admin;
+    }
+
     /** Sets the skew of the node's wall clock. */
     void setClock(long offsetMillis) {
         clockOffsetMillis = offsetMillis;
@@ -155,14 +184,20 @@ final class GroupNode implements AutoCloseable {
         return node.snapshot();
     }
 
+    /** Waits until the DSFM node stops. After its removal from the group, the process goes on as a client. */
     void awaitTermination() throws InterruptedException, NodeFailedException, NodeStartException {
         node.awaitRestored();
         node.awaitTermination();
+        node.close();
     }
 
     @Override
     public void close() {
         requests.close();
+        if (readPhases != null) {
+            readPhases.close();
+        }
+        apiPort.close();
         session.close();
         tunnels.close();
         rpc.close();
@@ -173,7 +208,11 @@ final class GroupNode implements AutoCloseable {
     private final class Router implements PeerRpc.Receiver {
         @Override
         public CompletableFuture<byte[]> onAsk(String from, String method, byte[] data) {
-            return method.equals(Tunnels.METHOD) ? tunnels.onChunk(from, data) : network.onAsk(from, method, data);
+            return switch (method) {
+                case Tunnels.METHOD -> tunnels.onChunk(from, data);
+                case ReadPhases.METHOD -> CompletableFuture.completedFuture(data);
+                default -> network.onAsk(from, method, data);
+            };
         }
 
         @Override

@@ -60,7 +60,8 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
         this.client = connect();
     }
 
-    private GroupClient connect() {
+    /** Opens a client with a new client id. */
+    GroupClient connect() {
         return GroupClient.connect(
                 new ClientOptions(addresses, group, clientIds.getAsLong(), WINDOW, maxDeadline), transport);
     }
@@ -70,14 +71,14 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
      * {@code local}. A rejection is held back until it is final, because the client treats a rejection as definite, but a
      * revoked input might yet execute.
      *
-     * @return a future that fails like those of {@link GroupClient}, or with {@link WindowFullException} if too many
+     * @return a future that fails like those of {@link GroupClient}, or with {@link NotExecutedException} if too many
      *     inputs are in flight
      */
     @Override
     public CompletableFuture<byte[]> submit(byte[] input, Duration deadline) {
         if (inFlight.incrementAndGet() > WINDOW) {
             inFlight.decrementAndGet();
-            return CompletableFuture.failedFuture(new WindowFullException());
+            return CompletableFuture.failedFuture(new NotExecutedException("too many operations in flight"));
         }
         GroupClient used = client();
         // The window has room, so this call does not block.

@@ -8,7 +8,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any thread.
  *
- * <p>Failure: Maelstrom does not expose connectivity, so every peer counts as connected, and a request to an
- * unreachable peer times out.
+ * <p>Failure: Maelstrom does not expose connectivity, so a peer counts as connected until {@link #setClosed} says
+ * otherwise, and a request to an unreachable peer times out.
  */
 final class MaelstromNetwork implements PeerNetwork {
 
@@ -30,6 +32,7 @@ final class MaelstromNetwork implements PeerNetwork {
     private final String self;
     private final PeerRpc rpc;
     private final Duration timeout;
+    private final Set<String> closed = ConcurrentHashMap.newKeySet();
     private volatile @Nullable PeerReceiver receiver;
 
     /** The caller keeps ownership of {@code rpc}. {@code timeout} applies to each request. */
@@ -46,13 +49,37 @@ final class MaelstromNetwork implements PeerNetwork {
 
     @Override
     public CompletableFuture<byte[]> ask(String node, PeerMessage message, byte[] body) {
+        if (closed.contains(node)) {
+            return CompletableFuture.failedFuture(new PeerException("the link is closed: node=" + node));
+        }
         boolean isSnapshot = message == PeerMessage.INSTALL_SNAPSHOT;
         return rpc.ask(node, name(message), body, isSnapshot ? timeout.multipliedBy(SNAPSHOT_TIMEOUTS) : timeout);
     }
 
     @Override
     public void tell(String node, PeerMessage message, byte[] body) {
-        rpc.tell(node, name(message), body);
+        if (!closed.contains(node)) {
+            rpc.tell(node, name(message), body);
+        }
+    }
+
+    /**
+     * Closes or reopens the link to a peer. The node sees a closed link as it would over sockets after the peer's exit: as a
+     * connection reset followed by a refused connection.
+     */
+    synchronized void setClosed(String node, boolean isClosed) {
+        PeerReceiver started = receiver;
+        boolean hasChanged = isClosed ? closed.add(node) : closed.remove(node);
+        if (started == null || !hasChanged) {
+            return;
+        }
+        if (isClosed) {
+            rpc.failPending(node);
+            started.onLinkDown(node);
+            started.onGone(node);
+        } else {
+            started.onLinkUp(node);
+        }
     }
 
     /** Handles a peer's request. Fails if the method is unknown or this node has not started. */
@@ -76,7 +103,7 @@ final class MaelstromNetwork implements PeerNetwork {
 
     @Override
     public boolean isConnected(String node) {
-        return receiver != null;
+        return receiver != null && !closed.contains(node);
     }
 
     /** A placeholder, since this network has no socket. */

@@ -1,6 +1,7 @@
 package io.dsfm.maelstrom.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.ErrorCode;
 import io.dsfm.maelstrom.protocol.Message;
@@ -8,12 +9,13 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.node.NodeStartException;
+import io.dsfm.ratis.proto.Status;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,9 +24,7 @@ import org.slf4j.LoggerFactory;
  * The program that Maelstrom starts for each node. It reads messages from standard input, starts a DSFM node on
  * {@code init}, and exits when the input closes. {@link NodeOptions} lists its settings.
  *
- * <p>It accepts three requests beyond Maelstrom's. {@code dsfm_clock_jump} skews the node's clock by
- * {@code offset_millis}. {@code dsfm_status} reports in {@code fit} whether the node is eligible to lead.
- * {@code dsfm_snapshot} starts a snapshot.
+ * <p>Beyond Maelstrom's requests, it accepts those of the built-in harness, which {@code docs/node.md} lists.
  *
  * <p>Threading: the main thread reads the input.
  *
@@ -37,6 +37,9 @@ public final class MaelstromNode implements AutoCloseable {
     private static final String CLOCK_JUMP = "dsfm_clock_jump";
     private static final String STATUS = "dsfm_status";
     private static final String SNAPSHOT = "dsfm_snapshot";
+    private static final String LINKS = "dsfm_links";
+    private static final String MEMBERS = "dsfm_members";
+    private static final String CHANGE = "dsfm_change";
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 2;
     private static final int EXIT_NOT_RESTORED = 3;
@@ -108,6 +111,15 @@ public final class MaelstromNode implements AutoCloseable {
             onSnapshot(started, message);
         } else if (type.equals(STATUS)) {
             reply(message, Message.newBody(STATUS + "_ok").put("fit", started.isFitToLead()));
+        } else if (type.equals(LINKS)) {
+            List<String> closed = texts(message.body().path("closed"));
+            LOG.info("links changed: closed={}", closed);
+            started.closeLinks(closed);
+            reply(message, Message.newBody(LINKS + "_ok"));
+        } else if (type.equals(MEMBERS)) {
+            replyLater(message, started.admin().status().thenApply(MaelstromNode::members));
+        } else if (type.equals(CHANGE)) {
+            onChange(started, message);
         } else {
             started.onMessage(message);
         }
@@ -124,10 +136,7 @@ public final class MaelstromNode implements AutoCloseable {
         }
         ObjectNode body = message.body();
         self = body.path("node_id").asText("");
-        List<String> all = new ArrayList<>();
-        for (JsonNode id : body.path("node_ids")) {
-            all.add(id.asText());
-        }
+        List<String> all = texts(body.path("node_ids"));
         try {
             DataDirectory chosen = DataDirectory.of(options, self);
             data = chosen;
@@ -141,9 +150,7 @@ public final class MaelstromNode implements AutoCloseable {
                 | NodeStartException
                 | IllegalArgumentException e) {
             LOG.error("cannot start node: node={}, {}", self, e.getMessage(), e);
-            reply(
-                    message,
-                    Message.newBody("error").put("code", ErrorCode.CRASH.code()).put("text", e.getMessage()));
+            reply(message, error(e));
             exit(EXIT_FAILED);
             return;
         }
@@ -181,6 +188,37 @@ public final class MaelstromNode implements AutoCloseable {
             }
         });
         reply(message, Message.newBody(SNAPSHOT + "_ok"));
+    }
+
+    private void onChange(GroupNode started, Message message) {
+        String action = message.body().path("action").asText();
+        String node = message.body().path("node").asText();
+        replyLater(message, started.admin().change(action, node).thenApply(done -> Message.newBody(CHANGE + "_ok")));
+    }
+
+    private static ObjectNode members(Status status) {
+        ObjectNode body = Message.newBody(MEMBERS + "_ok")
+                .put("leads", status.getLeaderReady())
+                .put("term", status.getTerm())
+                .put("last_index", status.getLastLogIndex())
+                .put("commit_index", status.getCommitIndex());
+        ArrayNode voters = body.putArray("voters");
+        ArrayNode learners = body.putArray("learners");
+        status.getMembersList().forEach(member -> (member.getVotes() ? voters : learners).add(member.getNode()));
+        return body;
+    }
+
+    private static List<String> texts(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
+    }
+
+    private static ObjectNode error(Throwable failure) {
+        return Message.newBody("error").put("code", ErrorCode.CRASH.code()).put("text", failure.getMessage());
+    }
+
+    private void replyLater(Message message, CompletableFuture<ObjectNode> body) {
+        var unused = body.exceptionally(failure -> error(ErrorMapping.cause(failure)))
+                .thenAccept(done -> reply(message, done));
     }
 
     private void reply(Message message, ObjectNode body) {

@@ -37,6 +37,12 @@ import java.util.Optional;
  * @param snapshotDelay {@code DSFM_SNAPSHOT_DELAY_MS}: see {@link SlowSnapshots}; 0 (default) to 60,000
  * @param segmentBytes {@code DSFM_SEGMENT_KIB}: the size of a log segment; 64 to 1,048,576, by default as in DSFM
  * @param clockOffsetMillis {@code DSFM_CLOCK_OFFSET_MILLIS}: the clock skew, at most a day; default 0
+ * @param client {@code DSFM_CLIENT}: execute requests through the {@code java} client, the {@code api-port}, or
+ *     {@code both} (default) in turn
+ * @param hasReadPhases {@code DSFM_READ_PHASES=true}: see {@link ReadPhases}
+ * @param members {@code DSFM_MEMBERS}: the members in the node's configuration, separated by commas; empty (default)
+ *     for all nodes
+ * @param isJoining {@code DSFM_JOIN=true}: start as {@code dsfm node --join} does
  */
 record NodeOptions(
         String workload,
@@ -53,7 +59,11 @@ record NodeOptions(
         long snapshotEntries,
         Duration snapshotDelay,
         int segmentBytes,
-        long clockOffsetMillis) {
+        long clockOffsetMillis,
+        String client,
+        boolean hasReadPhases,
+        List<String> members,
+        boolean isJoining) {
 
     private static final long DAY_MILLIS = 86_400_000;
     private static final Duration SHORT_DEADLINE = Duration.ofMillis(750);
@@ -73,12 +83,9 @@ record NodeOptions(
             throw new IllegalArgumentException("invalid value: DSFM_WORKLOAD=" + workload
                     + ", accepted with DSFM_LAYER=service: " + Layer.SERVICE_WORKLOAD);
         }
-        String variants = reader.text("DSFM_VARIANTS", "alternate");
-        if (!List.of("alternate", "both", TreeProvider.VARIANT, HashProvider.VARIANT)
-                .contains(variants)) {
-            throw new IllegalArgumentException(
-                    "invalid value: DSFM_VARIANTS=" + variants + ", accepted: alternate, both, tree, hash");
-        }
+        String variants =
+                reader.choice("DSFM_VARIANTS", "alternate", "both", TreeProvider.VARIANT, HashProvider.VARIANT);
+        String members = reader.text("DSFM_MEMBERS", "");
         long electionMin = reader.number("DSFM_ELECTION_MIN_MS", 1_000, 10, 60_000);
         String deadline = reader.text("DSFM_DEADLINE_MS", "");
         return new NodeOptions(
@@ -101,7 +108,11 @@ record NodeOptions(
                 Duration.ofMillis(reader.number("DSFM_SNAPSHOT_DELAY_MS", 0, 0, 60_000)),
                 (int) reader.number("DSFM_SEGMENT_KIB", NodeConfig.Snapshots.DEFAULT.segmentBytes() >> 10, 64, 1 << 20)
                         << 10,
-                reader.number("DSFM_CLOCK_OFFSET_MILLIS", 0, -DAY_MILLIS, DAY_MILLIS));
+                reader.number("DSFM_CLOCK_OFFSET_MILLIS", 0, -DAY_MILLIS, DAY_MILLIS),
+                reader.choice("DSFM_CLIENT", "both", "java", "api-port"),
+                reader.flag("DSFM_READ_PHASES"),
+                members.isEmpty() ? List.of() : List.of(members.split(",", -1)),
+                reader.flag("DSFM_JOIN"));
     }
 
     /** The providers of the layer's variants. */
@@ -132,15 +143,18 @@ record NodeOptions(
             return text.isEmpty() ? fallback : text;
         }
 
+        /** One of the accepted words, by default the first. */
+        String choice(String name, String... accepted) {
+            String text = text(name, accepted[0]);
+            if (!List.of(accepted).contains(text)) {
+                throw new IllegalArgumentException(
+                        "invalid value: " + name + "=" + text + ", accepted: " + String.join(", ", accepted));
+            }
+            return text;
+        }
+
         Layer layer(String name) {
-            String text = text(name, "spi");
-            return switch (text) {
-                case "spi" -> Layer.SPI;
-                case "service" -> Layer.SERVICE;
-                default ->
-                    throw new IllegalArgumentException(
-                            "invalid value: " + name + "=" + text + ", accepted: spi, service");
-            };
+            return choice(name, "spi", "service").equals("spi") ? Layer.SPI : Layer.SERVICE;
         }
 
         boolean flag(String name) {

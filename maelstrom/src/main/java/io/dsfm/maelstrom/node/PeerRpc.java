@@ -114,6 +114,15 @@ final class PeerRpc implements AutoCloseable {
         }
     }
 
+    /** Fails the pending requests to a node. */
+    void failPending(String node) {
+        Outbound peer = outbound.get(node);
+        if (peer != null) {
+            PeerException closed = new PeerException("the link is closed: node=" + node);
+            List.copyOf(peer.pending.values()).forEach(answer -> answer.completeExceptionally(closed));
+        }
+    }
+
     /** Sends a one-way message. */
     void tell(String node, String method, byte[] data) {
         Outbound peer = outbound.get(node);

@@ -129,6 +129,10 @@ final class TunnelEnd extends ChannelInboundHandlerAdapter {
         }));
     }
 
+    String peer() {
+        return peer;
+    }
+
     /** Handles a chunk from the other end. */
     void onChunk(Chunk chunk) {
         if (chunk.number() >= expected && early.size() < MAX_EARLY_CHUNKS) {

@@ -10,12 +10,15 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +60,9 @@ final class Tunnels implements AutoCloseable {
             return size() > MAX_CLOSED;
         }
     };
+    /** The peers to which the link is closed. */
+    private final Set<String> unreachable = new HashSet<>();
+
     private long lastStream;
 
     private record ExitKey(String peer, long stream) {}
@@ -90,6 +96,10 @@ final class Tunnels implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        if (unreachable.contains(peer)) {
+                            channel.close();
+                            return;
+                        }
                         long stream = ++lastStream;
                         TunnelEnd end = new TunnelEnd(Tunnels.this, peer, stream, true, () -> entrances.remove(stream));
                         entrances.put(stream, end);
@@ -99,6 +109,24 @@ final class Tunnels implements AutoCloseable {
                 .bind(transport.address(address.host(), address.port()))
                 .syncUninterruptibly()
                 .channel());
+    }
+
+    /** Closes the connections to and from a peer and refuses new ones to it, or accepts them again. */
+    void setClosed(String peer, boolean isClosed) {
+        execute(() -> {
+            if (!isClosed) {
+                unreachable.remove(peer);
+            } else if (unreachable.add(peer)) {
+                Stream.concat(entrances.values().stream(), exits.values().stream())
+                        .filter(end -> end.peer().equals(peer))
+                        .toList()
+                        .forEach(TunnelEnd::close);
+            }
+        });
+    }
+
+    EventLoop eventLoop() {
+        return eventLoop;
     }
 
     /** Handles a chunk from a peer. */

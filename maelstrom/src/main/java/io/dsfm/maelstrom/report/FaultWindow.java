@@ -16,7 +16,8 @@ import java.util.Set;
 record FaultWindow(String kind, String detail, long fromNanos, long toNanos) {
 
     /** Maps an event that heals a fault to the event that started it. */
-    private static final Map<String, String> ENDS = Map.of("restart", "kill", "resume", "pause");
+    private static final Map<String, String> ENDS =
+            Map.of("restart", "kill", "resume", "pause", "end-change", "begin-change");
 
     private static final String START = "start-";
     private static final String STOP = "stop-";
@@ -60,7 +61,7 @@ record FaultWindow(String kind, String detail, long fromNanos, long toNanos) {
 
     private static FaultWindow window(HistoryEvent beginning, long toNanos) {
         return new FaultWindow(
-                beginning.function().replace(START, ""),
+                beginning.function().replace(START, "").replace("begin-", ""),
                 beginning.value().isTextual()
                         ? beginning.value().textValue()
                         : beginning.value().toString(),

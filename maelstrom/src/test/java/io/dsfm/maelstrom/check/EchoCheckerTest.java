@@ -15,6 +15,9 @@ final class EchoCheckerTest {
         "kill, restart, VALID",
         "power-cut, restart, VALID",
         "pause, resume, VALID",
+        "start-node-down, stop-node-down, VALID",
+        "start-disk-lost, stop-disk-lost, VALID",
+        "start-disk-slow, stop-disk-slow, INVALID",
         "start-partition, stop-partition, INVALID",
         "clock-jump, clock-jump, INVALID",
     })

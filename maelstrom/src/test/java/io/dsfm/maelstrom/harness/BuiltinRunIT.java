@@ -20,17 +20,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Whole runs of a fake node. */
 @Execution(ExecutionMode.CONCURRENT)
-@Tag("extended")
 final class BuiltinRunIT {
 
     @TempDir
@@ -48,27 +46,19 @@ final class BuiltinRunIT {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "echo",
-                "unique-ids",
-                "broadcast",
-                "g-set",
-                "g-counter",
-                "pn-counter",
-                "lin-kv",
-                "txn-list-append",
-                "txn-rw-register",
-                "kafka"
-            })
-    void everyWorkloadLeavesAWellFormedHistory(String workload) throws Exception {
+    @FieldSource("io.dsfm.maelstrom.harness.operation.Workloads#NAMES")
+    void everyWorkloadLeavesAWellFormedAndValidHistory(String workload) throws Exception {
         Listener listener = new Listener();
         Path binary = FakeBinary.write(directory, Wrong.NOTHING);
         RunResult result = new BuiltinRun(
-                        TestRuns.options(workload, binary, directory.resolve("store"), FaultKind.KILL), listener)
+                        TestRuns.options(
+                                workload, binary, directory.resolve("store"), FaultKind.KILL, FaultKind.PARTITION),
+                        listener)
                 .run();
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);
         assertWellFormed(listener.history);
+        Verdict verdict = Checker.forWorkload(workload).check(listener.history);
+        assertThat(verdict.outcome()).as(verdict.summary()).isEqualTo(Verdict.Outcome.VALID);
         assertThat(result.directory().resolve("history.jsonl")).isNotEmptyFile();
         assertThat(result.directory().resolve("options.json"))
                 .content()
@@ -109,7 +99,7 @@ final class BuiltinRunIT {
         }
         assertThat(open).isEmpty();
         assertThat(finals).hasSize(6);
-        assertThat(history.stream().map(HistoryEvent::function)).contains("kill", "restart");
+        assertThat(history.stream().map(HistoryEvent::function)).containsAnyOf("restart", "stop-partition");
     }
 
     @Test

@@ -13,17 +13,18 @@ final class CampaignProgressTest {
 
     @Test
     void eachGroupIsTriedOnceBeforeAnyIsTriedAgain() {
-        CampaignProgress progress = new CampaignProgress(new CampaignGoal(10, 10, 10, 10));
+        CampaignProgress progress = new CampaignProgress(new CampaignGoal(10, 10, 10, 10, 10));
         assertThat(progress.begin()).isEqualTo(Group.PROCESSES);
         assertThat(progress.begin()).isEqualTo(Group.LINKS);
         assertThat(progress.begin()).isEqualTo(Group.DISKS);
         assertThat(progress.begin()).isEqualTo(Group.CLOCKS);
+        assertThat(progress.begin()).isEqualTo(Group.MEMBERS);
         assertThat(progress.begin()).isNull();
     }
 
     @Test
     void goesOnWithWhatIsFurthestFromItsGoalAsFarAsTestsUnderWayLeaveIt() {
-        CampaignProgress progress = new CampaignProgress(new CampaignGoal(0, 10, 4, 0));
+        CampaignProgress progress = new CampaignProgress(new CampaignGoal(0, 10, 4, 0, 0));
         progress.begin();
         progress.begin();
         progress.end(Group.LINKS, result(FaultKind.PARTITION, 5));
@@ -39,7 +40,8 @@ final class CampaignProgressTest {
 
     @Test
     void nothingIsToBeDoneWithoutAGoal() {
-        assertThat(new CampaignProgress(new CampaignGoal(0, 0, 0, 0)).begin()).isNull();
+        assertThat(new CampaignProgress(new CampaignGoal(0, 0, 0, 0, 0)).begin())
+                .isNull();
     }
 
     private static RunResult result(FaultKind kind, int count) {

@@ -9,17 +9,15 @@ import io.dsfm.maelstrom.harness.fault.FaultKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** The checkers refute each wrong node and accept the right one. */
 @Execution(ExecutionMode.CONCURRENT) // each run waits more than it computes
-@Tag("extended")
 final class InjectedBugsIT {
 
     /** A busy machine does little in a short run: then the wrong node had no occasion, and gets a longer one. */
@@ -90,20 +88,36 @@ final class InjectedBugsIT {
             }
         }
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.REFUTED);
+        assertThat(result.directory().resolve("data")).exists();
     }
 
     @ParameterizedTest
-    @CsvSource({"kafka, EMPTY_LOGS, a key without messages", "broadcast, LATE_ANSWER, replies to closed clients"})
+    @CsvSource({
+        "kafka, EMPTY_LOGS, a key without messages",
+        "broadcast, LATE_ANSWER, replies to closed clients",
+        "txn-list-append, MALFORMED, 'line=an answer, but not as JSON'"
+    })
     void nodeThatBreaksTheProtocolBreaksTheRun(String workload, Wrong wrong, String how) throws Exception {
         RunResult result = run(workload, wrong);
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.BROKEN);
         assertThat(result.explanation()).contains(how);
     }
 
-    @ParameterizedTest
-    @FieldSource("io.dsfm.maelstrom.harness.operation.Workloads#NAMES")
-    void rightNodeIsAccepted(String workload) throws Exception {
-        RunResult result = run(workload, Wrong.NOTHING, FaultKind.KILL, FaultKind.PARTITION);
+    @Test
+    void rightNodeIsAcceptedUnderAllFaults() throws Exception {
+        RunResult result = run(
+                "txn-list-append",
+                Wrong.NOTHING,
+                12,
+                FaultKind.parseAll("partition,kill,power,pause,clock,restart-all,power-all")
+                        .toArray(new FaultKind[0]));
+        assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);
+        assertThat(result.faults()).isNotEmpty();
+    }
+
+    @Test
+    void unsyncedLogSurvivesWhenProcessesAreOnlyKilled() throws Exception {
+        RunResult result = run("txn-list-append", Wrong.UNSYNCED, FaultKind.RESTART_ALL);
         assertThat(result.outcome()).as(result.explanation()).isEqualTo(RunResult.Outcome.VALID);
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
+import io.dsfm.maelstrom.harness.fault.Nemesis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,27 +22,31 @@ final class OutageTest {
         ok(7);
         fault(8, "kill", "[n1]");
         ok(11);
-        assertThat(Outage.longest(history, 3)).isEqualTo(new Outage(Duration.ofSeconds(5), "restart [n0]"));
+        assertThat(Outage.longest(history)).isEqualTo(new Outage(Duration.ofSeconds(5), "restart [n0]"));
     }
 
     @Test
-    void leavesOutTheTimeWithoutAMajority() {
+    void leavesOutTheTimeWithoutAQuorum() {
         ok(1);
         fault(3, "kill", "[n0, n1, n2]");
+        fault(3, Nemesis.NO_QUORUM, "");
         ok(4); // what a node had said before it died
         fault(30, "restart", "[n0, n1, n2]");
+        fault(30, Nemesis.QUORUM, "");
         ok(34);
-        fault(35, "power-cut", "[n0, n2]");
-        fault(70, "restart", "[n0, n2]");
+        fault(35, "start-partition", "isolated [n0] | [n1, n2]"); // after n2 was removed
+        fault(35, Nemesis.NO_QUORUM, "");
+        fault(70, "stop-partition", "");
+        fault(70, Nemesis.QUORUM, "");
         ok(71);
-        assertThat(Outage.longest(history, 3)).isEqualTo(new Outage(Duration.ofSeconds(4), "restart [n0, n1, n2]"));
+        assertThat(Outage.longest(history)).isEqualTo(new Outage(Duration.ofSeconds(4), "restart [n0, n1, n2]"));
     }
 
     @Test
     void startsWithTheFirstSuccess() {
         fault(1, "kill", "[n0]");
         fault(2, "restart", "[n0]");
-        assertThat(Outage.longest(history, 3)).isEqualTo(Outage.NONE);
+        assertThat(Outage.longest(history)).isEqualTo(Outage.NONE);
     }
 
     private void ok(int second) {

@@ -52,7 +52,7 @@ final class RealGroupIT {
     @Test
     void nothingCommittedIsLostThroughEachKindOfFault() throws Exception {
         List<RunResult> first =
-                campaign(new CampaignGoal(1, 1, 1, 1), SEED, Duration.ofSeconds(15), Duration.ofMillis(700));
+                campaign(new CampaignGoal(1, 1, 1, 1, 1), SEED, Duration.ofSeconds(15), Duration.ofMillis(700));
         List<RunResult> failures = !first.isEmpty() && first.stream().allMatch(RealGroupIT::isVacuous)
                 ? campaign(goalOf(first), SEED + 1, Duration.ofSeconds(30), FAULT_INTERVAL)
                 : first;
@@ -66,8 +66,8 @@ final class RealGroupIT {
     /** Runs one test for each group of faults in the goal, and returns the failures. */
     private static List<RunResult> campaign(CampaignGoal goal, long seed, Duration timeLimit, Duration faultInterval)
             throws Exception {
-        Campaign.Settings settings =
-                new Campaign.Settings(goal, LANES, timeLimit, RATE, faultInterval, seed, NODE, STORE);
+        Campaign.Settings settings = new Campaign.Settings(
+                goal, Duration.ofHours(1), LANES, timeLimit, RATE, faultInterval, seed, NODE, STORE);
         return new Campaign(settings, Checker::forWorkload, System.out)
                 .run().stream().filter(run -> !run.isExpected()).toList();
     }
@@ -80,7 +80,8 @@ final class RealGroupIT {
                 groups.contains(FaultKind.Group.PROCESSES) ? 1 : 0,
                 groups.contains(FaultKind.Group.LINKS) ? 1 : 0,
                 groups.contains(FaultKind.Group.DISKS) ? 1 : 0,
-                groups.contains(FaultKind.Group.CLOCKS) ? 1 : 0);
+                groups.contains(FaultKind.Group.CLOCKS) ? 1 : 0,
+                groups.contains(FaultKind.Group.MEMBERS) ? 1 : 0);
     }
 
     /** On a slow machine, restarts can take up a whole short run. Its history is valid but proves nothing, so it is repeated once. */
@@ -95,6 +96,7 @@ final class RealGroupIT {
             List<Future<RunResult>> runs = new ArrayList<>();
             for (Case each : List.of(
                     new Case("spi", "txn-list-append", "covered", 3, 20, "power,pause,snapshot", exponential(5), 12),
+                    new Case("spi", "lin-kv", "committed", 3, 24, "isolated-leader", uniform(1), 1),
                     new Case("spi", "lin-kv", "local", 3, 12, "partition", uniform(5), 17),
                     new Case("spi", "txn-rw-register", "covered", 5, 12, "partition,clock", uniform(5), 15),
                     new Case(

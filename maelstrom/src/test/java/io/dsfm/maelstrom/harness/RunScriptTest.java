@@ -47,6 +47,7 @@ final class RunScriptTest {
                 "dsfm-ratis/client",
                 "dsfm-ratis/service",
                 "dsfm-ratis/node",
+                "dsfm-ratis/api-port",
                 "dsfm-ratis/cli",
                 "dsfm-ratis/bench",
                 "maelstrom")) {
@@ -231,6 +232,15 @@ final class RunScriptTest {
 
         assertThat(module.resolve("deadlines"))
                 .hasContent("lin-kv: 2250\nlin-kv: 750\nlin-kv: its own\nkafka: its own\nlin-kv: 99");
+    }
+
+    @Test
+    void staleReadRunsRegistersWithPartitionsAndReadPhases() throws Exception {
+        standIn(ENOUGH, "echo \"phases: ${DSFM_READ_PHASES:-none}\"; exit 0");
+
+        assertThat(run(here(), "stale-read").output()).contains("phases: true", "stale-read: valid");
+        assertThat(module.resolve("calls")).content().contains("-w lin-kv", "--nemesis partition");
+        assertThat(run(here(), "lin-kv").output()).contains("phases: none");
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
+import io.dsfm.maelstrom.harness.fault.WriteGate;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
 import io.dsfm.maelstrom.harness.operation.Workload;
@@ -34,6 +35,18 @@ final class WorkerTest {
 
     @TempDir
     private Path directory;
+
+    private final WriteGate writes = new WriteGate();
+
+    @ParameterizedTest
+    @CsvSource({"n0, false", "n1, true"})
+    void clientWritesOnlyWhileItsNodeIsOpenForWrites(String closed, boolean hasWrites) throws Exception {
+        writes.closeOnly(List.of(closed));
+        List<HistoryEvent> history = work("g-counter", request -> error(11));
+        assertThat(history).anyMatch(event -> event.function().equals("read"));
+        assertThat(history.stream().anyMatch(event -> event.function().equals("add")))
+                .isEqualTo(hasWrites);
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 10, 11, 12, 14, 22, 30})
@@ -165,9 +178,9 @@ final class WorkerTest {
         }
     }
 
-    private static Worker worker(String name, Network network, HistoryRecorder history) {
+    private Worker worker(String name, Network network, HistoryRecorder history) {
         Workload workload = Workloads.create(name, 1, 3, CONCURRENCY);
-        return new Worker(1, CONCURRENCY, "n0", Duration.ofSeconds(20), workload, network, history);
+        return new Worker(1, CONCURRENCY, "n0", Duration.ofSeconds(20), workload, network, history, writes);
     }
 
     private static Network network(Function<ObjectNode, ObjectNode> answer) {

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three real nodes of a group in this process, whose every message goes through a network with faults. */
 @Tag("slow")
@@ -38,6 +40,7 @@ class GroupTest {
     private final Map<String, GroupNode> nodes = new LinkedHashMap<>();
     private final Map<String, String> environment = new LinkedHashMap<>(Map.of(
             "DSFM_WORKLOAD", "lin-kv",
+            "DSFM_CLIENT", "java",
             "DSFM_ELECTION_MIN_MS", "500",
             "DSFM_DEADLINE_MS", "20000",
             "DSFM_SNAPSHOT_ENTRIES", "100"));
@@ -126,6 +129,7 @@ class GroupTest {
 
     @Test
     void everyNodeServesEveryClientAndAllSeeTheSame() throws Exception {
+        environment.put("DSFM_CLIENT", "both");
         network.latency(5);
         start("n1", "n2", "n3");
         for (int i = 0; i < 30; i++) {
@@ -168,7 +172,51 @@ class GroupTest {
     }
 
     @Test
-    void whatHasNotEnteredTheLogByItsDeadlineIsDefinitelyUndoneAndTheRestIsNot() throws Exception {
+    void closedLinksStartAnElectionBeforeTheTimeout() throws Exception {
+        startWithImpatientN1();
+        long term = term("n2");
+        isolate("n1");
+        others("n1").forEach(id -> nodes.get(id).closeLinks(List.of("n1")));
+
+        eventually(() -> term("n2") > term);
+    }
+
+    @Test
+    void withReadPhasesASilentLeaderIsChallengedAtOnceAndGetsNoWrites() throws Exception {
+        environment.put("DSFM_READ_PHASES", "true");
+        startWithImpatientN1();
+        String write = "{'type':'write','key':1,'value':2}";
+        eventually(() -> attempt("n1", write).path("type").asText().equals("write_ok"));
+        eventually(() -> attempt("n1", write).path("text").asText().contains("only reads"));
+        String old = awaitLeader(ALL);
+        long term = term(old);
+        isolate(old);
+
+        eventually(() -> {
+            ObjectNode reply = attempt(old, write);
+            assertThat(reply.path("code").asInt()).as("%s", reply).isEqualTo(11);
+            return reply.path("text").asText().contains("minority");
+        });
+        eventually(() -> term(others(old).get(0)) > term);
+    }
+
+    private long term(String id) {
+        return nodes.get(id).admin().status().join().getTerm();
+    }
+
+    /** Starts a group that n1 leads, and in which no other node's election timeout expires during a test. */
+    private void startWithImpatientN1() throws Exception {
+        start("n1");
+        environment.put("DSFM_ELECTION_MIN_MS", "60000");
+        start("n2", "n3");
+        awaitLeader(List.of("n1"));
+        eventually(() -> ALL.stream().allMatch(id -> term(id) == term("n1")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"java", "api-port"})
+    void whatHasNotEnteredTheLogByItsDeadlineIsDefinitelyUndoneAndTheRestIsNot(String client) throws Exception {
+        environment.put("DSFM_CLIENT", client);
         start("n1", "n2", "n3");
         write("n1", 1, 10);
         write("n2", 1, 10);

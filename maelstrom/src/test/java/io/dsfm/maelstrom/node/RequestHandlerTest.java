@@ -95,7 +95,7 @@ class RequestHandlerTest {
     @Test
     void anUpdateThatWasNotBegunIsTemporarilyUnavailable() {
         request(1, "write", "key", "1", "value", "2");
-        submitted.get(0).completeExceptionally(new WindowFullException());
+        submitted.get(0).completeExceptionally(new NotExecutedException("too many operations in flight"));
         assertThat(onlyCode()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE.code());
     }
 

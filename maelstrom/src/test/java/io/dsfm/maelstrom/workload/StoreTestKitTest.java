@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** Puts both variants through the test kit; {@code -Ddsfm.commands=...} and {@code -Ddsfm.seed=...} make it another run. */
 @Tag("slow")
-@Tag("extended")
 class StoreTestKitTest {
 
     private static final long SEED = Long.getLong("dsfm.seed", 1);

@@ -38,14 +38,21 @@ public enum FaultKind {
     /** SIGKILL to one node, then a bit flip in one of its files. */
     BIT_FLIP(Group.DISKS, false),
     /** Frequent and slow snapshots, and slow restores. They overlap all other faults of the test. */
-    SNAPSHOT(Group.PROCESSES, false);
+    SNAPSHOT(Group.PROCESSES, false),
+    /** A partition whose links are closed instead of silent. Killed nodes of the same test close their links too. */
+    CLOSED_LINKS(Group.LINKS, false),
+    /** All clients only read, and then the leader is cut off. Writes resume only on the other side. */
+    ISOLATED_LEADER(Group.LINKS, false),
+    /** Nodes are added, promoted, removed or replaced, while the test's other faults interrupt the change. */
+    MEMBERSHIP(Group.MEMBERS, false);
 
     /** The component that a fault affects. */
     public enum Group {
         PROCESSES,
         LINKS,
         DISKS,
-        CLOCKS
+        CLOCKS,
+        MEMBERS
     }
 
     private final Group group;

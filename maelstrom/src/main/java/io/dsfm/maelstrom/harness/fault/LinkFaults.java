@@ -3,11 +3,13 @@ package io.dsfm.maelstrom.harness.fault;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.net.Partition;
 import io.dsfm.maelstrom.harness.net.SlowLinks;
+import io.dsfm.maelstrom.harness.process.NodeAdmin;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
-/** Injects network faults: partitions, slow links and flapping links. */
+/** Injects network faults: silent and closed partitions, slow links and flapping links. */
 final class LinkFaults {
 
     /** Keeps a round trip within the clients' timeout. */
@@ -17,12 +19,22 @@ final class LinkFaults {
     private static final int MIN_FLAPPING_MILLIS = 20;
     private static final int MAX_FLAPPING_MILLIS = 1_000;
 
+    /** Long enough for the last write and its checkpoint to commit, and for a few reads to follow. */
+    private static final int READ_ONLY_MILLIS = 600;
+
+    private static final int LEADER_POLLS = 30;
+    private static final int POLL_MILLIS = 100;
+
     private final Network network;
+    private final NodeAdmin admin;
+    private final WriteGate writes;
     private final Targets targets;
     private final FaultListener listener;
     private final List<Partition.Shape> shapes;
 
-    LinkFaults(Network network, Targets targets, FaultListener listener) {
+    LinkFaults(Network network, NodeAdmin admin, WriteGate writes, Targets targets, FaultListener listener) {
+        this.admin = admin;
+        this.writes = writes;
         this.network = network;
         this.targets = targets;
         this.listener = listener;
@@ -34,14 +46,63 @@ final class LinkFaults {
         return !shapes.isEmpty();
     }
 
-    Healer partition() {
-        Random random = targets.random();
-        Partition partition = Partition.of(shapes.get(random.nextInt(shapes.size())), targets.nodes(), random);
+    Healer partition(boolean isClosed) {
+        return cut(Partition.of(targets.oneOf(shapes), targets.nodes(), targets.random()), isClosed, "");
+    }
+
+    /**
+     * Cuts off a leader that has nothing to commit, and keeps it so. Such a leader has no reason to hold back its answers, so
+     * only the query protocol stands between its clients and a stale read.
+     */
+    Healer isolateIdleLeader() throws InterruptedException {
+        NodeAdmin.Leader leader = admin.leader(targets.roster().members());
+        for (int polls = 0; leader == null && polls < LEADER_POLLS; polls++) {
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            leader = admin.leader(targets.roster().members());
+        }
+        listener.onFault("start-reads-only", targets.nodes().toString());
+        writes.closeOnly(targets.nodes());
+        TimeUnit.MILLISECONDS.sleep(READ_ONLY_MILLIS);
+        listener.onFault("stop-reads-only", "");
+        return isolate(leader == null ? targets.one() : leader.node());
+    }
+
+    /** Cuts off a minority that includes the leader, and whose clients only read. Two in three such partitions are closed. */
+    Healer isolate(String leader) {
+        List<String> side = Stream.concat(
+                        Stream.of(leader), targets.minority().stream().skip(1))
+                .distinct()
+                .toList();
+        boolean isClosed = targets.random().nextInt(3) > 0;
+        Healer partition = cut(Partition.around(side, targets.nodes()), isClosed, ", only reads on the leader's side");
+        writes.closeOnly(side);
+        return () -> {
+            partition.heal();
+            writes.closeOnly(List.of());
+        };
+    }
+
+    private Healer cut(Partition partition, boolean isClosed, String remark) {
         network.partition(partition);
-        listener.onFault("start-partition", partition.description());
+        if (isClosed) {
+            admin.closeLinks(partition);
+        }
+        listener.onFault("start-partition", partition.description() + (isClosed ? ", closed" : "") + remark);
         return () -> {
             network.partition(Partition.NONE);
+            if (isClosed) {
+                admin.closeLinks(Partition.NONE);
+            }
             listener.onFault("stop-partition", "");
+        };
+    }
+
+    /** Closes the links to nodes that have exited, as their operating system would, until {@code restart} has run. */
+    Healer closeLinksTo(List<String> exited, Healer restart) {
+        admin.closeLinks(Partition.around(exited, targets.nodes()));
+        return () -> {
+            restart.heal();
+            admin.closeLinks(Partition.NONE);
         };
     }
 

@@ -1,6 +1,7 @@
 package io.dsfm.maelstrom.harness.fault;
 
 import io.dsfm.maelstrom.harness.net.Network;
+import io.dsfm.maelstrom.harness.process.NodeAdmin;
 import io.dsfm.maelstrom.harness.process.NodeCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,13 +15,24 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Alternates between injecting a fault and healing it, until stopped. Only one fault is active at a time, so a quorum
- * stays available unless the fault targets all nodes. Snapshots are the exception: they overlap other faults.
+ * stays available unless the fault targets all nodes, or the group has shrunk. Snapshots and membership changes are the
+ * exceptions: they overlap other faults. The events {@link #NO_QUORUM} and {@link #QUORUM} enclose the time without a quorum.
  *
  * <p>Threading: one thread calls {@link #run}; any thread may call {@link #stop}.
  */
 public final class Nemesis {
 
-    private final List<String> nodes;
+    /** The event after a fault that leaves no quorum of the current voters. */
+    public static final String NO_QUORUM = "start-no-quorum";
+    /** The event after such a fault was healed. */
+    public static final String QUORUM = "stop-no-quorum";
+
+    private final NodeCluster cluster;
+    private final Network network;
+    private final FaultListener listener;
+    private final Roster roster;
+    private final WriteGate writes = new WriteGate();
+    private final MemberFaults members;
     private final Targets targets;
     private final ProcessFaults processes;
     private final LinkFaults links;
@@ -37,6 +49,7 @@ public final class Nemesis {
      *
      * @param kinds the faults to choose from; network faults are skipped for a single node
      * @param interval the mean duration of a fault, and the mean pause between faults
+     * @param minVoters how far membership changes may shrink the group
      */
     public Nemesis(
             NodeCluster cluster,
@@ -44,16 +57,23 @@ public final class Nemesis {
             List<String> nodes,
             List<FaultKind> kinds,
             Duration interval,
+            int minVoters,
             Random random,
             FaultListener listener) {
-        this.nodes = List.copyOf(nodes);
-        this.targets = new Targets(this.nodes, random);
+        this.cluster = cluster;
+        this.network = network;
+        this.listener = listener;
+        this.roster = new Roster(nodes);
+        this.targets = new Targets(List.copyOf(nodes), roster, random);
+        NodeAdmin admin = new NodeAdmin(network, nodes);
+        this.members = new MemberFaults(cluster, network, admin, targets, listener, minVoters);
         this.processes = new ProcessFaults(cluster, targets, listener);
-        this.links = new LinkFaults(network, targets, listener);
+        this.links = new LinkFaults(network, admin, writes, targets, listener);
         this.disks = new DiskFaults(cluster, targets, listener);
         this.snapshots = new SnapshotFaults(cluster, targets, listener);
         this.kinds = kinds.stream()
                 .filter(kind -> kind.group() != FaultKind.Group.LINKS || links.arePossible())
+                .filter(kind -> kind != FaultKind.MEMBERSHIP || members.arePossible())
                 .toList();
         this.intervalNanos = interval.toNanos();
         this.random = random;
@@ -64,15 +84,53 @@ public final class Nemesis {
         ShuffledCycle<FaultKind> order = new ShuffledCycle<>(kinds, random); // so that even a short run sees every kind
         while (!kinds.isEmpty() && !awaitStop()) {
             FaultKind kind = order.draw();
-            overlapWithSnapshot();
-            Healer healer = inject(kind);
-            counts.merge(kind, 1, Integer::sum);
-            if (kind != FaultKind.RESTART_ALL && kind != FaultKind.POWER_ALL) {
-                awaitStop();
-                overlapWithSnapshot();
+            boolean hasShrunk = roster.voters().size() < targets.nodes().size();
+            if (kind.group() == FaultKind.Group.DISKS && hasShrunk && roster.tolerance() == 0) {
+                continue; // the disk may hold the only copy
             }
-            healer.heal();
+            overlapWithSnapshot();
+            endure(kind, inject(kind));
         }
+        members.restartOutsiders();
+    }
+
+    /** Lets an injected fault last, and heals it. */
+    private void endure(FaultKind kind, Healer healer) throws IOException, InterruptedException {
+        counts.merge(kind, 1, Integer::sum);
+        boolean hasQuorum = roster.hasQuorum(
+                (one, other) -> cluster.isRunning(one) && cluster.isRunning(other) && network.connects(one, other));
+        if (!hasQuorum) {
+            listener.onFault(NO_QUORUM, "voters " + roster.voters());
+        }
+        if (kind != FaultKind.RESTART_ALL && kind != FaultKind.POWER_ALL && kind != FaultKind.MEMBERSHIP) {
+            awaitStop();
+            overlapWithSnapshot();
+        }
+        healer.heal();
+        if (!hasQuorum) {
+            listener.onFault(QUORUM, "");
+        }
+    }
+
+    /** Injects one of the test's other faults into a membership change. Disk faults would exceed what the group tolerates. */
+    private void interruptChange(String leader) throws IOException, InterruptedException {
+        List<FaultKind> possible = kinds.stream()
+                .filter(kind -> kind != FaultKind.MEMBERSHIP && kind.group() != FaultKind.Group.DISKS)
+                .toList();
+        if (!possible.isEmpty() && stopped.getCount() > 0) {
+            FaultKind kind = targets.oneOf(possible);
+            endure(kind, kind == FaultKind.ISOLATED_LEADER ? links.isolate(leader) : inject(kind));
+        }
+    }
+
+    private Healer kill(List<String> nodes) throws IOException, InterruptedException {
+        Healer restart = processes.kill(nodes);
+        return kinds.contains(FaultKind.CLOSED_LINKS) ? links.closeLinksTo(nodes, restart) : restart;
+    }
+
+    /** Tells the clients when they may write. */
+    public WriteGate writes() {
+        return writes;
     }
 
     private void overlapWithSnapshot() throws InterruptedException {
@@ -98,13 +156,15 @@ public final class Nemesis {
 
     private Healer inject(FaultKind kind) throws IOException, InterruptedException {
         return switch (kind) {
-            case PARTITION -> links.partition();
+            case PARTITION -> links.partition(false);
+            case CLOSED_LINKS -> links.partition(true);
+            case ISOLATED_LEADER -> links.isolateIdleLeader();
             case SLOW_LINK -> links.slow();
             case FLAPPING_LINK -> links.flap();
-            case KILL -> processes.kill(targets.minority());
-            case RESTART_ALL -> processes.kill(nodes);
+            case KILL -> kill(targets.minority());
+            case RESTART_ALL -> processes.kill(roster.members());
             case POWER -> processes.cutPower(List.of(targets.one()));
-            case POWER_ALL -> processes.cutPower(nodes);
+            case POWER_ALL -> processes.cutPower(roster.members());
             case PAUSE -> processes.pause(targets.minority());
             case CLOCK -> processes.jumpClock(targets.one());
             case DISK_FULL -> disks.fill(targets.one());
@@ -114,6 +174,10 @@ public final class Nemesis {
             case TORN_WRITE -> disks.tear(targets.one());
             case BIT_FLIP -> disks.flipBit(targets.one());
             case SNAPSHOT -> snapshots.requestEverywhere();
+            case MEMBERSHIP -> {
+                members.change(this::interruptChange);
+                yield () -> {};
+            }
         };
     }
 }

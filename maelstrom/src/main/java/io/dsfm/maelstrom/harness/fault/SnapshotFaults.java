@@ -38,7 +38,7 @@ public final class SnapshotFaults {
 
     /** Asks all nodes simultaneously, as {@code dsfm snapshot} does. */
     Healer requestEverywhere() {
-        request(targets.nodes());
+        request(targets.roster().members());
         return () -> {};
     }
 

@@ -5,19 +5,27 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Makes the nemesis's random choices: target nodes and fault parameters. */
-record Targets(List<String> nodes, Random random) {
+/**
+ * Makes the nemesis's random choices: target nodes and fault parameters.
+ *
+ * @param nodes all nodes, including those that are not members at the moment
+ */
+record Targets(List<String> nodes, Roster roster, Random random) {
 
+    /** A random member. */
     String one() {
-        return nodes.get(random.nextInt(nodes.size()));
+        return oneOf(roster.members());
     }
 
-    /** A random minority of at least one node. */
+    <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    /** A random minority of at least one member. */
     List<String> minority() {
-        List<String> order = new ArrayList<>(nodes);
+        List<String> order = new ArrayList<>(roster.members());
         Collections.shuffle(order, random);
-        int max = Math.max(1, (nodes.size() - 1) / 2);
-        return List.copyOf(order.subList(0, 1 + random.nextInt(max)));
+        return List.copyOf(order.subList(0, 1 + random.nextInt(Math.max(1, roster.tolerance()))));
     }
 
     /** A log-uniform value in the range. */

@@ -114,6 +114,11 @@ public final class Network implements AutoCloseable {
         flapNanos = flapping.toNanos();
     }
 
+    /** Whether no partition, steady or flapping, cuts either direction between two nodes. */
+    public synchronized boolean connects(String one, String other) {
+        return !partition.cuts(one, other) && !partition.cuts(other, one);
+    }
+
     private boolean isPartitionActive() {
         return flapNanos == 0 || (System.nanoTime() - partitionedNanos) / flapNanos % 2 == 0;
     }

@@ -69,6 +69,14 @@ public record Partition(String description, Set<Link> cut) {
         };
     }
 
+    /** Cuts some of the nodes off from the others. */
+    public static Partition around(List<String> some, List<String> nodes) {
+        return severed(
+                "isolated",
+                some,
+                nodes.stream().filter(node -> !some.contains(node)).toList());
+    }
+
     /** The shapes that cut at least one link: all for three or more nodes, some for two, and none for one. */
     public static List<Shape> shapes(List<String> nodes) {
         return Arrays.stream(Shape.values())

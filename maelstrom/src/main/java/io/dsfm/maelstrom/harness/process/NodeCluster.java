@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * simulated network.
  *
  * <p>Each process gets two environment variables: {@code DSFM_MAELSTROM_DATA}, its data directory, which survives
- * restarts, and {@code DSFM_CLOCK_OFFSET_MILLIS}, the skew to apply to its clock.
+ * restarts, and {@code DSFM_CLOCK_OFFSET_MILLIS}, the skew to apply to its clock. After a membership change, it also gets
+ * {@code DSFM_MEMBERS} and {@code DSFM_JOIN}.
  *
  * <p>Threading: one thread injects faults at a time.
  */
@@ -47,6 +49,7 @@ public final class NodeCluster implements AutoCloseable {
     private final Network network;
     private final Map<String, LineProcess> processes = new TreeMap<>();
     private final Map<String, Long> clockOffsetsMillis = new HashMap<>();
+    private final Set<String> suspended = new HashSet<>();
     private final @Nullable Path agentJar;
 
     /**
@@ -56,6 +59,8 @@ public final class NodeCluster implements AutoCloseable {
     private @Nullable RpcClient control;
 
     private int killed;
+    /** Empty until the membership changes. */
+    private List<String> voters = List.of();
 
     /** Prepares the data directories without starting any process. */
     public NodeCluster(ClusterOptions options, Network network) throws IOException {
@@ -126,6 +131,13 @@ public final class NodeCluster implements AutoCloseable {
         Map<String, String> environment = new HashMap<>(options.environment());
         environment.put("DSFM_MAELSTROM_DATA", options.dataDirectory(node).toString());
         environment.put("DSFM_CLOCK_OFFSET_MILLIS", Long.toString(clockOffsetsMillis.getOrDefault(node, 0L)));
+        if (!voters.isEmpty()) {
+            List<String> members = options.nodes().stream()
+                    .filter(member -> voters.contains(member) || member.equals(node))
+                    .toList();
+            environment.put("DSFM_MEMBERS", String.join(",", members));
+            environment.put("DSFM_JOIN", Boolean.toString(!voters.contains(node)));
+        }
         if (agentJar != null) {
             String agent = "-javaagent:" + agentJar + "=" + options.syncJournal(node);
             environment.merge("JAVA_TOOL_OPTIONS", agent, (given, added) -> given + " " + added);
@@ -175,6 +187,16 @@ public final class NodeCluster implements AutoCloseable {
         return false;
     }
 
+    /** Updates the nodes' configuration for their next start. A node that is not among the voters will start as a new one. */
+    public synchronized void configure(List<String> newVoters) {
+        voters = List.copyOf(newVoters);
+    }
+
+    /** Whether the node's process is alive and not suspended. */
+    public synchronized boolean isRunning(String node) {
+        return process(node).process().isAlive() && !suspended.contains(node);
+    }
+
     public NodeDisk disk(String node) {
         return new NodeDisk(options.dataDirectory(node), options.syncJournal(node));
     }
@@ -201,12 +223,17 @@ public final class NodeCluster implements AutoCloseable {
     /** Sends SIGKILL. The data directory keeps everything that the process wrote, fsynced or not. */
     public void kill(List<String> nodes) throws IOException, InterruptedException {
         forAll(nodes, node -> {
-            network.detach(node);
-            process(node).kill();
+            stop(node);
             synchronized (this) {
                 killed++;
             }
         });
+    }
+
+    /** Like {@link #kill}, but does not count as a fault. */
+    public void stop(String node) throws IOException, InterruptedException {
+        network.detach(node);
+        process(node).kill();
     }
 
     /**
@@ -229,11 +256,17 @@ public final class NodeCluster implements AutoCloseable {
     /** Sends SIGSTOP. */
     public void suspend(List<String> nodes) throws IOException, InterruptedException {
         forAll(nodes, node -> process(node).process().suspend());
+        synchronized (this) {
+            suspended.addAll(nodes);
+        }
     }
 
     /** Sends SIGCONT. */
     public void resume(List<String> nodes) throws IOException, InterruptedException {
         forAll(nodes, node -> process(node).process().resume());
+        synchronized (this) {
+            nodes.forEach(suspended::remove);
+        }
     }
 
     /** Skews the node's clock by the given offset, which persists across restarts. */

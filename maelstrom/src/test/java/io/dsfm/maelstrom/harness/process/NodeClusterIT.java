@@ -21,12 +21,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes, struck. */
-@Tag("extended")
 final class NodeClusterIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -1,0 +1,70 @@
+package io.dsfm.maelstrom.harness.fault;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/**
+ * Which nodes are members of the group, and which of them vote. While the voters change, a quorum needs a majority of both
+ * the old and the new voters.
+ *
+ * <p>Threading: one thread.
+ */
+final class Roster {
+
+    private final List<String> members;
+    private List<String> voters;
+    private List<String> nextVoters;
+
+    Roster(List<String> nodes) {
+        members = new ArrayList<>(nodes);
+        voters = List.copyOf(nodes);
+        nextVoters = voters;
+    }
+
+    /** The voters and learners, except a node that is being removed. */
+    List<String> members() {
+        return List.copyOf(members);
+    }
+
+    /** The voters before any change in progress. */
+    List<String> voters() {
+        return voters;
+    }
+
+    /** How many voters may fail without loss of quorum. */
+    int tolerance() {
+        return (Math.min(voters.size(), nextVoters.size()) - 1) / 2;
+    }
+
+    void begin(MemberFaults.Action action, String node) {
+        switch (action) {
+            case ADD -> members.add(node);
+            case PROMOTE ->
+                nextVoters = Stream.concat(voters.stream(), Stream.of(node)).toList();
+            case REMOVE -> {
+                members.remove(node);
+                nextVoters =
+                        voters.stream().filter(voter -> !voter.equals(node)).toList();
+            }
+        }
+    }
+
+    /** Ends the change in progress. */
+    void commit() {
+        voters = nextVoters;
+    }
+
+    /** Whether some voter reaches a quorum. {@code reaches} must be true for a running node and itself. */
+    boolean hasQuorum(BiPredicate<String, String> reaches) {
+        return voters.stream()
+                .filter(nextVoters::contains)
+                .anyMatch(leader -> Stream.of(voters, nextVoters)
+                        .allMatch(some -> 2
+                                        * some.stream()
+                                                .filter(voter -> reaches.test(leader, voter))
+                                                .count()
+                                > some.size()));
+    }
+}
