@@ -61,6 +61,7 @@
 
         <!-- Failsafe ignores skipTests, so pass it on. -->
         <skipTests>false</skipTests>
+        <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
         <skipITs>${skipTests}</skipITs>
         <!-- With -Psystem, -DskipUnitTests leaves out the tests that a plain `mvn verify` has already run. -->
         <skipUnitTests>${skipTests}</skipUnitTests>
@@ -652,7 +653,7 @@
                         <excludedGroups>${system-tests.tag}</excludedGroups>
                         <trimStackTrace>false</trimStackTrace>
                         <!-- Tests log errors on purpose, which would look like build errors. -->
-                        <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                        <redirectTestOutputToFile>${maven.test.redirectTestOutputToFile}</redirectTestOutputToFile>
                     </configuration>
                     <executions>
                         <execution>
@@ -681,7 +682,7 @@
                             <include>**/*IT.java</include>
                         </includes>
                         <trimStackTrace>false</trimStackTrace>
-                        <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                        <redirectTestOutputToFile>${maven.test.redirectTestOutputToFile}</redirectTestOutputToFile>
                     </configuration>
                     <executions>
                         <execution>

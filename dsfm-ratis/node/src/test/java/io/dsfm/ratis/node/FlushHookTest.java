@@ -115,7 +115,11 @@ final class FlushHookTest extends ExecutionFixture {
                 .setGroup(group)
                 .setProperties(properties)
                 .setParameters(PeerRpcType.parameters(TestWiring.of(
-                        hub.network(node),
+                        hub.network(
+                                node,
+                                group.getPeers().stream()
+                                        .map(peer -> peer.getId().toString())
+                                        .toList()),
                         guard,
                         new LeaderLease(1),
                         listener,

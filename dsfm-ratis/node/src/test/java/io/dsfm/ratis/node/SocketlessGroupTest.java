@@ -96,7 +96,7 @@ class SocketlessGroupTest {
             members.add(new NodeConfig.Member(name, new HostPort(name, 2), new HostPort(name, clientPort)));
         }
         for (String name : names) {
-            Surroundings surroundings = new Surroundings(hub.network(name), transport, clockNanos::get);
+            Surroundings surroundings = new Surroundings(hub.network(name, List.of(names)), transport, clockNanos::get);
             nodes.add(DsfmNode.start(config(members, name), LedgerMachine.catalog(), surroundings));
         }
         return members;

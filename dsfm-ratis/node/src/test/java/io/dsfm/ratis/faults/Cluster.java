@@ -1,0 +1,256 @@
+package io.dsfm.ratis.faults;
+
+import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.node.Surroundings;
+import io.dsfm.ratis.peer.MemoryLinks;
+import io.dsfm.ratis.peer.MemoryNetwork;
+import io.dsfm.ratis.wire.LocalTransport;
+import io.dsfm.ratis.wire.Transport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/**
+ * Whole nodes in this process, with real files, over the in-memory network. They can be killed and restarted.
+ *
+ * <p>Threading: any thread.
+ */
+final class Cluster implements AutoCloseable {
+
+    static final int CLIENT_PORT = 1;
+    static final Duration ELECTION_MAX = Duration.ofMillis(600);
+
+    private static final int RAFT_PORT = 2;
+    /** Small, so that a node allocates little and starts quickly. */
+    private static final NodeConfig.Limits LIMITS =
+            new NodeConfig.Limits(1 << 10, 1 << 10, 16 << 10, 64, 4, 1_024, 1_024, 100, 1 << 20);
+    /** A node keeps one snapshot and no log before it, so that a lagging node needs the snapshot. */
+    private static final NodeConfig.Snapshots SNAPSHOTS = new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10);
+
+    private final Path directory;
+    private final NodeConfig.Release release;
+    private final NodeConfig.Timeouts timeouts;
+    private final List<InstanceProfile> instances;
+    private final MemoryNetwork.Hub hub = new MemoryNetwork.Hub();
+    private final LocalTransport transport = new LocalTransport();
+    private final Map<String, Setup> setups = new ConcurrentHashMap<>();
+    private final Map<String, DsfmNode> running = new ConcurrentSkipListMap<>();
+    /** For each node that was killed: completes when it can be started again. */
+    private final Map<String, CompletableFuture<Void>> killed = new ConcurrentHashMap<>();
+
+    private final Queue<CompletableFuture<Void>> closing = new ConcurrentLinkedQueue<>();
+    private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+
+    private record Setup(List<String> members, boolean isJoining) {}
+
+    /** {@code flushPause} is how long entries stay in memory at release level {@code covered}. */
+    Cluster(Path directory, NodeConfig.Release release, Duration flushPause, boolean hasNextVersion) {
+        this.directory = directory;
+        this.release = release;
+        NodeConfig.Timeouts usual = NodeConfig.Timeouts.DEFAULT;
+        this.timeouts = new NodeConfig.Timeouts(
+                ELECTION_MAX.dividedBy(2),
+                ELECTION_MAX,
+                usual.handshake(),
+                usual.idle(),
+                Duration.ofMillis(500),
+                usual.replicationPause(),
+                flushPause);
+        InstanceProfile first = InstanceProfile.of("v1");
+        this.instances =
+                hasNextVersion ? List.of(first, InstanceProfile.of("v2").asShadow()) : List.of(first);
+    }
+
+    static Member member(String node) {
+        return new Member(node, new HostPort(node, RAFT_PORT), new HostPort(node, CLIENT_PORT));
+    }
+
+    MemoryLinks links() {
+        return hub.links();
+    }
+
+    /** The transport of a client with this name. */
+    Transport transport(String client) {
+        return new ClientLinks(client, transport, links());
+    }
+
+    List<String> running() {
+        return List.copyOf(running.keySet());
+    }
+
+    /** The fatal errors of nodes. No case may cause one. */
+    List<String> failures() {
+        return List.copyOf(failures);
+    }
+
+    /** Starts a node whose configuration lists {@code members}. */
+    void start(String node, List<String> members, boolean isJoining) {
+        setups.put(node, new Setup(members, isJoining));
+        start(node);
+    }
+
+    private void start(String node) {
+        Setup setup = setups.get(node);
+        NodeConfig config = new NodeConfig(
+                        directory.getFileName().toString(), // names the case in the log
+                        node,
+                        directory.resolve(node),
+                        setup.members().stream().map(Cluster::member).toList(),
+                        Journal.APPLICATION,
+                        List.of("v1"),
+                        release,
+                        NodeConfig.Arbitration.DEFAULT,
+                        timeouts,
+                        LIMITS,
+                        SNAPSHOTS,
+                        NodeConfig.SessionLimits.DEFAULT)
+                .withInstances(instances);
+        Surroundings surroundings = new Surroundings(
+                        hub.network(node, setup.members()), transport, Surroundings::machineNanos)
+                .withOnly(LIMITS);
+        try {
+            DsfmNode started = DsfmNode.launch(config, setup.isJoining(), Journal.catalog(), surroundings);
+            running.put(node, started);
+            started.termination().whenComplete((done, failure) -> onExit(node, started, failure));
+            synchronized (links()) {
+                if (killed.containsKey(node) && running.remove(node, started)) { // during its start
+                    killed.put(node, bury(node, started));
+                }
+            }
+            started.awaitRestored();
+        } catch (Exception e) {
+            failures.add(node + " does not start: " + e);
+        }
+    }
+
+    /** A node that fails or is removed from the group exits. */
+    private void onExit(String node, DsfmNode exited, Throwable failure) {
+        if (running.remove(node, exited)) {
+            if (failure != null) {
+                failures.add(node + " failed: " + failure.getMessage());
+            }
+            inBackground(exited::close);
+        }
+    }
+
+    /**
+     * Acts like {@code kill -9}: the node's connections are reset, and it restarts from a copy of its files as they are
+     * now. What it still writes while it is being closed is discarded.
+     */
+    void kill(String node) {
+        synchronized (links()) {
+            links().unplug(node);
+            DsfmNode victim = running.remove(node);
+            if (victim != null || setups.containsKey(node) && !Files.exists(image(node))) {
+                copy(directory.resolve(node), image(node));
+                killed.put(node, victim == null ? CompletableFuture.completedFuture(null) : bury(node, victim));
+            }
+        }
+    }
+
+    private CompletableFuture<Void> bury(String node, DsfmNode victim) {
+        return inBackground(() -> {
+            victim.fail("killed by the test", new Killed());
+            victim.close();
+            try {
+                FileTree.delete(directory.resolve(node));
+                Files.move(image(node), directory.resolve(node));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private Path image(String node) {
+        return directory.resolve(node + ".killed");
+    }
+
+    /** Repeats the copy until no file has changed during it. */
+    private static void copy(Path from, Path to) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                FileTree.delete(to);
+                List<FileState> before = list(from);
+                for (FileState file : before) {
+                    Files.copy(file.path(), to.resolve(from.relativize(file.path())));
+                }
+                if (before.equals(list(from))) {
+                    return;
+                }
+            } catch (IOException | UncheckedIOException e) {
+                if (attempt > 100) { // otherwise the node has just renamed or deleted a file
+                    throw new AssertionError("cannot copy " + from, e);
+                }
+            }
+        }
+    }
+
+    private record FileState(Path path, long sizeBytes, Object modified) {}
+
+    private static List<FileState> list(Path root) throws IOException {
+        List<FileState> files = new ArrayList<>();
+        try (Stream<Path> paths = Files.walk(root)) {
+            for (Path path : paths.sorted().toList()) {
+                files.add(new FileState(path, Files.size(path), Files.getLastModifiedTime(path)));
+            }
+        }
+        return files;
+    }
+
+    /** Kills a node, and deletes its data. It does not count as killed. */
+    void wipe(String node) throws IOException {
+        kill(node);
+        killed.remove(node).join();
+        FileTree.delete(directory.resolve(node));
+    }
+
+    /** Heals all links, and restarts the nodes that were killed. */
+    void heal() {
+        links().heal();
+        for (String node : List.copyOf(killed.keySet())) {
+            killed.remove(node).join();
+            start(node);
+        }
+    }
+
+    private CompletableFuture<Void> inBackground(Runnable task) {
+        CompletableFuture<Void> done = CompletableFuture.runAsync(task, Threads::start);
+        closing.add(done);
+        return done;
+    }
+
+    @Override
+    public void close() {
+        for (String node : running()) {
+            links().unplug(node);
+            DsfmNode one = running.remove(node);
+            if (one != null) {
+                inBackground(one::close);
+            }
+        }
+        CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new)).join();
+    }
+
+    /** Has no stack trace, which would only clutter the log. */
+    private static final class Killed extends Exception {
+        Killed() {
+            super("killed", null, false, false);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.dsfm.ratis.faults;
+
+import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.statemachine.Digest64;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A list of numbers that inputs append to. A reply has the number, its place and the version that executed it, and a
+ * query returns the whole list, so a history shows every lost, repeated or misdirected input.
+ */
+final class Journal implements StateMachine {
+
+    static final String APPLICATION = "journal";
+    /** Makes a snapshot take more than one chunk. */
+    private static final int PADDING_BYTES = 150 << 10;
+
+    private final int version;
+    private final List<Long> numbers = new ArrayList<>();
+
+    record Reply(long number, int place, int version) {
+
+        static Reply of(byte[] bytes) {
+            ByteBuffer in = ByteBuffer.wrap(bytes);
+            return new Reply(in.getLong(), in.getInt(), in.getInt());
+        }
+    }
+
+    private record Provider(String variant, int specificationVersion) implements StateMachineProvider {
+
+        @Override
+        public String application() {
+            return APPLICATION;
+        }
+
+        @Override
+        public boolean readsSnapshotsOf(int otherVersion) {
+            return true;
+        }
+
+        @Override
+        public StateMachine create() {
+            return new Journal(specificationVersion);
+        }
+    }
+
+    private Journal(int version) {
+        this.version = version;
+    }
+
+    static StateMachineCatalog catalog() {
+        return new StateMachineCatalog(List.of(new Provider("v1", 1), new Provider("v2", 2)));
+    }
+
+    static byte[] input(long number) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+    }
+
+    static List<Long> numbersOf(byte[] answer) {
+        List<Long> numbers = new ArrayList<>();
+        for (ByteBuffer in = ByteBuffer.wrap(answer); in.hasRemaining(); ) {
+            numbers.add(in.getLong());
+        }
+        return numbers;
+    }
+
+    @Override
+    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+        long number = input.getLong();
+        outputs.reply(ByteBuffer.allocate(16)
+                .putLong(number)
+                .putInt(numbers.size())
+                .putInt(version)
+                .array());
+        numbers.add(number);
+    }
+
+    @Override
+    public byte[] query(ByteBuffer query) {
+        ByteBuffer answer = ByteBuffer.allocate(numbers.size() * Long.BYTES);
+        numbers.forEach(answer::putLong);
+        return answer.array();
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+        DataOutputStream data = new DataOutputStream(out);
+        data.write(new byte[PADDING_BYTES]);
+        data.writeInt(numbers.size());
+        data.write(query(ByteBuffer.allocate(0)));
+    }
+
+    @Override
+    public void restoreSnapshot(InputStream in) throws IOException {
+        DataInputStream data = new DataInputStream(in);
+        data.readFully(new byte[PADDING_BYTES]);
+        numbers.clear();
+        numbers.addAll(numbersOf(data.readNBytes(data.readInt() * Long.BYTES)));
+    }
+
+    @Override
+    public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
+        restoreSnapshot(in);
+    }
+
+    @Override
+    public long digest() {
+        long digest = Digest64.mix(version);
+        for (long number : numbers) {
+            digest = Digest64.append(digest, number);
+        }
+        return digest;
+    }
+}

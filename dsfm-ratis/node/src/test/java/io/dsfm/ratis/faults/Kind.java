@@ -1,0 +1,118 @@
+package io.dsfm.ratis.faults;
+
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
+import io.dsfm.ratis.peer.MemoryLinks.Part;
+import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.NodeFrame;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+
+/** The messages that matter to a protocol. An append with several entries has the kind that is listed last. */
+enum Kind {
+    OTHER,
+    PRE_VOTE,
+    VOTE,
+    TIMEOUT_NOW,
+    JOIN_POLL,
+    JOIN_REPLY,
+    SNAPSHOT_CHUNK,
+    SNAPSHOT_END,
+    OPEN_SESSION,
+    SESSION_OPENED,
+    SUBMIT,
+    RESULT,
+    INPUTS,
+    SESSION_ENTRY,
+    ACTIVATION,
+    /** A configuration that is not joint: the end of a change, or a leader's first entry. */
+    CONFIGURATION,
+    JOINT;
+
+    // The first byte of the messages that nodes exchange in addition to Raft's, and a poll's flag for joining.
+    private static final byte POLL = 3;
+    private static final byte POLL_REPLY = 6;
+    private static final byte FOUNDERS = 55;
+    private static final int POLL_ID_OFFSET = 49;
+    private static final int JOIN_BIT = 0x40;
+
+    boolean hasEntries() {
+        return compareTo(INPUTS) >= 0;
+    }
+
+    static Kind of(Message message) {
+        try {
+            if (message.type() == null) {
+                return message.part() == Part.REQUEST ? ofClient(message.body()) : ofNode(message.body());
+            }
+            return message.part() == Part.REPLY ? OTHER : ofPeer(message);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Kind ofClient(byte[] frame) throws IOException {
+        return switch (ClientFrame.parseFrom(frame).getKindCase()) {
+            case OPEN_SESSION -> OPEN_SESSION;
+            case SUBMIT -> SUBMIT;
+            default -> OTHER;
+        };
+    }
+
+    private static Kind ofNode(byte[] frame) throws IOException {
+        return switch (NodeFrame.parseFrom(frame).getKindCase()) {
+            case SESSION_OPENED -> SESSION_OPENED;
+            case OUTCOMES -> RESULT;
+            default -> OTHER;
+        };
+    }
+
+    private static Kind ofPeer(Message message) throws IOException {
+        byte[] body = message.body();
+        return switch (message.type()) {
+            case REQUEST_VOTE -> RequestVoteRequestProto.parseFrom(body).getPreVote() ? PRE_VOTE : VOTE;
+            case START_LEADER_ELECTION -> TIMEOUT_NOW;
+            case APPEND_ENTRIES ->
+                AppendEntriesRequestProto.parseFrom(body).getEntriesList().stream()
+                        .map(Kind::ofEntry)
+                        .max(Comparator.naturalOrder())
+                        .orElse(OTHER);
+            case INSTALL_SNAPSHOT ->
+                InstallSnapshotRequestProto.parseFrom(body).getSnapshotChunk().getDone()
+                        ? SNAPSHOT_END
+                        : SNAPSHOT_CHUNK;
+            case PROGRESS -> message.part() == Part.ONE_WAY ? ofProgress(body) : OTHER;
+            case READ_INDEX -> OTHER;
+        };
+    }
+
+    private static Kind ofProgress(byte[] body) {
+        if (body[0] == POLL && (body[POLL_ID_OFFSET] & JOIN_BIT) != 0) {
+            return JOIN_POLL;
+        }
+        return body[0] == POLL_REPLY || body[0] == FOUNDERS ? JOIN_REPLY : OTHER;
+    }
+
+    private static Kind ofEntry(LogEntryProto entry) {
+        if (entry.hasConfigurationEntry()) {
+            return entry.getConfigurationEntry().getOldPeersCount() > 0 ? JOINT : CONFIGURATION;
+        }
+        byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
+        List<Input> inputs =
+                InputBatchCodec.decode(entry.getTerm(), entry.getIndex(), bytes).inputs();
+        if (inputs.stream().anyMatch(Input.Activate.class::isInstance)) {
+            return ACTIVATION;
+        }
+        if (inputs.stream().anyMatch(Input.OpenSession.class::isInstance)) {
+            return SESSION_ENTRY;
+        }
+        return inputs.stream().anyMatch(Input.Submit.class::isInstance) ? INPUTS : OTHER;
+    }
+}

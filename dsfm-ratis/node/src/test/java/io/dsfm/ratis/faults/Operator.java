@@ -1,0 +1,238 @@
+package io.dsfm.ratis.faults;
+
+import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.proto.Activate;
+import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.MemberAction;
+import io.dsfm.ratis.proto.MemberRequest;
+import io.dsfm.ratis.proto.MemberStatus;
+import io.dsfm.ratis.proto.SnapshotRequest;
+import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.proto.TransferRequest;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Administers the group as the command line does: it repeats a request until the leader reports the desired state.
+ *
+ * <p>Threading: any thread. Every method blocks.
+ */
+final class Operator implements AutoCloseable {
+
+    private final Cluster cluster;
+    private final Console console;
+    private volatile boolean isClosed;
+    private volatile String lastRefusal = "none";
+
+    Operator(Cluster cluster, Console console) {
+        this.cluster = cluster;
+        this.console = console;
+    }
+
+    /** The status of every node that answers. */
+    List<Status> statuses() {
+        return cluster.running().stream()
+                .map(node -> console.status(node, true).exceptionally(failure -> null))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** A deposed leader may not know it yet, so the latest term counts. */
+    Optional<Status> leader() {
+        return statuses().stream().filter(Status::getLeaderReady).max(Comparator.comparingLong(Status::getTerm));
+    }
+
+    void transferTo(String node) {
+        repeat(leader -> leader.getNode().equals(node), leader -> transfer(leader, node));
+    }
+
+    private CompletableFuture<?> transfer(Status leader, String node) {
+        return console.ask(
+                leader.getNode(),
+                id -> ClientFrame.newBuilder()
+                        .setTransfer(TransferRequest.newBuilder()
+                                .setCorrelationId(id)
+                                .setNode(node)));
+    }
+
+    void add(String node) {
+        repeat(leader -> member(leader, node).isPresent(), leader -> change(leader, MemberAction.ADD_MEMBER, node));
+    }
+
+    void promote(String node) {
+        repeat(leader -> voters(leader).contains(node), leader -> change(leader, MemberAction.PROMOTE_MEMBER, node));
+    }
+
+    void remove(String node) {
+        repeat(
+                leader -> member(leader, node).isEmpty(),
+                leader -> leader.getNode().equals(node)
+                        ? transfer(leader, successor(leader))
+                        : change(leader, MemberAction.REMOVE_MEMBER, node));
+    }
+
+    private static String successor(Status leader) {
+        return leader.getMembersList().stream()
+                .filter(member -> member.getVotes() && !member.getNode().equals(leader.getNode()))
+                .min(Comparator.comparing(MemberStatus::getAway))
+                .orElseThrow()
+                .getNode();
+    }
+
+    private CompletableFuture<?> change(Status leader, MemberAction action, String node) {
+        Member member = Cluster.member(node);
+        return console.ask(
+                leader.getNode(),
+                id -> ClientFrame.newBuilder()
+                        .setMember(MemberRequest.newBuilder()
+                                .setCorrelationId(id)
+                                .setAction(action)
+                                .setNode(node)
+                                .setRaftAddress(member.raftAddress().toString())
+                                .setClientAddress(member.clientAddress().toString())));
+    }
+
+    void activate(int version) {
+        repeat(
+                leader -> leader.getSpecificationVersion() == version,
+                leader -> console.ask(
+                        leader.getNode(),
+                        id -> ClientFrame.newBuilder()
+                                .setActivate(Activate.newBuilder()
+                                        .setCorrelationId(id)
+                                        .setVersion(version))));
+    }
+
+    void snapshot(String node) {
+        require(
+                "a snapshot of " + node,
+                () -> succeeds(console.ask(
+                        node,
+                        id -> ClientFrame.newBuilder()
+                                .setSnapshot(SnapshotRequest.newBuilder().setCorrelationId(id)))));
+    }
+
+    /** Has no bound of its own, since a fault may last. It ends with the case. */
+    private void repeat(Predicate<Status> isDone, Function<Status, CompletableFuture<?>> request) {
+        until(() -> {
+            Status leader = leader().orElse(null);
+            if (leader == null || isDone.test(leader)) {
+                return leader != null && !leader.getVotersChanging() && isCommitted(leader);
+            }
+            succeeds(request.apply(leader));
+            return false;
+        });
+    }
+
+    /** A leader reports a change as soon as the change is in its log. */
+    private boolean isCommitted(Status leader) {
+        return Threads.await(
+                Cluster.ELECTION_MAX,
+                () -> console.status(leader.getNode(), true)
+                        .handle((now, failure) -> failure == null
+                                && now.getTerm() == leader.getTerm()
+                                && now.getCommitIndex() >= leader.getLastLogIndex())
+                        .join());
+    }
+
+    /** Waits until the condition holds or the case ends. */
+    void until(BooleanSupplier condition) {
+        while (!Threads.await(Stage.BOUND, () -> isClosed || condition.getAsBoolean())) {
+            Thread.onSpinWait();
+        }
+        if (isClosed) {
+            throw new CancellationException("the case has ended");
+        }
+    }
+
+    private boolean succeeds(CompletableFuture<?> request) {
+        return request.handle((done, failure) -> {
+                    lastRefusal = failure == null ? lastRefusal : failure.toString();
+                    return failure == null;
+                })
+                .join();
+    }
+
+    /** Whether this node has released all that the leader has, and agrees with it about the voters and the version. */
+    static boolean isCaughtUp(Status node, Status leader) {
+        return node.getReleasedSequence() >= leader.getReleasedSequence()
+                && node.getCommitIndex() >= leader.getCommitIndex()
+                && (node.getReady() || !voters(leader).contains(node.getNode()))
+                && !node.getGroupIdentity().isEmpty()
+                && voters(node).equals(voters(leader))
+                && node.getSpecificationVersion() == leader.getSpecificationVersion();
+    }
+
+    /** Whether there is a leader, and all of its members run and have caught up. */
+    boolean isSettled() {
+        Status leader = leader().orElse(null);
+        return leader != null
+                && statuses().stream()
+                                .filter(node -> member(leader, node.getNode()).isPresent() && isCaughtUp(node, leader))
+                                .count()
+                        == leader.getMembersCount();
+    }
+
+    static List<String> voters(Status status) {
+        return status.getMembersList().stream()
+                .filter(MemberStatus::getVotes)
+                .map(MemberStatus::getNode)
+                .sorted()
+                .toList();
+    }
+
+    private static Optional<MemberStatus> member(Status status, String node) {
+        return status.getMembersList().stream()
+                .filter(member -> member.getNode().equals(node))
+                .findFirst();
+    }
+
+    static void require(String what, BooleanSupplier condition) {
+        if (!Threads.await(Stage.BOUND, condition)) {
+            throw overdue(what);
+        }
+    }
+
+    private static AssertionError overdue(String what) {
+        return new AssertionError("not within " + Stage.BOUND.toSeconds() + " s: " + what);
+    }
+
+    static <T> T require(String what, CompletableFuture<T> result) {
+        if (!Threads.await(Stage.BOUND, result)) {
+            throw overdue(what);
+        }
+        return result.join();
+    }
+
+    /** The state of the group, for a failure's message. */
+    String describe() {
+        return statuses().stream()
+                        .map(node -> "%s %s term=%d last=%d commit=%d voters=%s%s"
+                                .formatted(
+                                        node.getNode(),
+                                        node.getRole(),
+                                        node.getTerm(),
+                                        node.getLastLogIndex(),
+                                        node.getCommitIndex(),
+                                        voters(node),
+                                        node.getReady() ? "" : " (" + node.getReadyReason() + ")"))
+                        .collect(Collectors.joining("; "))
+                + "; last refusal: " + lastRefusal;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,274 @@
+package io.dsfm.ratis.faults;
+
+import static io.dsfm.ratis.faults.Kind.ACTIVATION;
+import static io.dsfm.ratis.faults.Kind.CONFIGURATION;
+import static io.dsfm.ratis.faults.Kind.INPUTS;
+import static io.dsfm.ratis.faults.Kind.JOINT;
+import static io.dsfm.ratis.faults.Kind.JOIN_POLL;
+import static io.dsfm.ratis.faults.Kind.JOIN_REPLY;
+import static io.dsfm.ratis.faults.Kind.OPEN_SESSION;
+import static io.dsfm.ratis.faults.Kind.PRE_VOTE;
+import static io.dsfm.ratis.faults.Kind.RESULT;
+import static io.dsfm.ratis.faults.Kind.SESSION_ENTRY;
+import static io.dsfm.ratis.faults.Kind.SESSION_OPENED;
+import static io.dsfm.ratis.faults.Kind.SNAPSHOT_CHUNK;
+import static io.dsfm.ratis.faults.Kind.SNAPSHOT_END;
+import static io.dsfm.ratis.faults.Kind.SUBMIT;
+import static io.dsfm.ratis.faults.Kind.TIMEOUT_NOW;
+import static io.dsfm.ratis.faults.Kind.VOTE;
+import static io.dsfm.ratis.faults.Stage.NEW;
+
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.peer.MemoryLinks.Cut;
+import io.dsfm.ratis.proto.Status;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * The protocols that the enumeration interrupts. Each prepares a settled group without faults, and returns the part in
+ * which a fault may strike. That part must end once everything is healed.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // the set is immutable
+enum Protocol {
+    /** Empty nodes start a group. */
+    BOOTSTRAP(2, 5, JOIN_POLL, JOIN_REPLY, VOTE, CONFIGURATION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.unavailable.addAll(stage.founders); // a group may need all of its founders to start
+            return () -> {
+                stage.founders.forEach(node -> stage.cluster.start(node, stage.founders, false));
+                stage.write().join();
+            };
+        }
+    },
+    /** The leader falls silent, and the others wait for their election timeout. */
+    ELECTION(2, 5, PRE_VOTE, VOTE, CONFIGURATION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return () -> failOver(stage, Cut.SILENT);
+        }
+    },
+    /** The others find the leader's port closed, although it runs and still takes itself for the leader. */
+    FAST_FAILOVER(3, 5, PRE_VOTE, VOTE, CONFIGURATION, INPUTS) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return () -> failOver(stage, Cut.CLOSED);
+        }
+    },
+    TRANSFER(2, 5, TIMEOUT_NOW, VOTE, CONFIGURATION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.subject = stage.followers().get(0);
+            return () -> stage.operator.transferTo(stage.subject);
+        }
+    },
+    /** A learner is added, and gets a snapshot. */
+    ADD(1, 5, JOIN_REPLY, SNAPSHOT_END, JOINT, CONFIGURATION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.operator.snapshot(stage.leader);
+            stage.subject = NEW;
+            stage.startNew(NEW);
+            return () -> stage.operator.add(NEW);
+        }
+    },
+    PROMOTE(1, 5, JOINT, CONFIGURATION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.subject = NEW;
+            addLearner(stage, NEW);
+            stage.expectVoter(NEW, true);
+            return () -> stage.operator.promote(NEW);
+        }
+    },
+    /** One voter hears nothing of the promotion from this leader, and so does not know the new voter. */
+    PROMOTE_UNSEEN(3, 4, JOINT, CONFIGURATION) {
+        @Override
+        Runnable prepare(Stage stage) throws Exception {
+            Runnable promote = PROMOTE.prepare(stage);
+            String lagging = stage.followers().get(0);
+            return () -> {
+                stage.cluster.links().cut(stage.leader, lagging, Cut.SILENT);
+                promote.run();
+            };
+        }
+    },
+    REMOVE(2, 5, JOINT, CONFIGURATION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.subject = stage.followers().get(0);
+            stage.expectVoter(stage.subject, false);
+            return () -> stage.operator.remove(stage.subject);
+        }
+    },
+    /** A new node takes the place of the leader. The faults strike in the last steps, which no other protocol has. */
+    REPLACE(1, 5, TIMEOUT_NOW, VOTE, JOINT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            addLearner(stage, NEW);
+            stage.expectVoter(NEW, true);
+            stage.operator.promote(NEW);
+            stage.configurations.remove(0);
+            stage.subject = stage.leader;
+            stage.expectVoter(stage.subject, false);
+            return () -> stage.operator.remove(stage.subject);
+        }
+    },
+    /** A deposed leader returns with entries that must be truncated, after the members have changed. */
+    RETURN(4, 5, CONFIGURATION, JOINT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.subject = stage.leader;
+            String removed = stage.followers().get(0);
+            long lastIndex = stage.operator.leader().orElseThrow().getLastLogIndex();
+            stage.followers().forEach(node -> stage.cluster.links().cut(stage.subject, node, Cut.CLOSED));
+            CompletableFuture<?> write = stage.write();
+            Operator.require(
+                    "an entry that stays on the leader",
+                    () -> stage.operator.statuses().stream().anyMatch(node -> node.getLastLogIndex() > lastIndex));
+            stage.isolate(stage.subject, Cut.CLOSED);
+            Operator.require("a write", write);
+            stage.leader = stage.operator.leader().orElseThrow().getNode();
+            String leaving = stage.voters().size() > 4 ? removed : NEW;
+            if (leaving.equals(NEW)) { // a quorum cannot spare a voter
+                addLearnerAside(stage);
+            } else {
+                stage.expectVoter(leaving, false);
+                stage.operator.remove(leaving);
+                stage.configurations.remove(0);
+            }
+            stage.leader = stage.operator.leader().orElseThrow().getNode();
+            return () -> {
+                stage.reconnect(stage.subject);
+                stage.operator.transferTo(stage.subject);
+            };
+        }
+    },
+    /** A voter has lost its disk. */
+    REJOIN(2, 5, JOIN_POLL, JOIN_REPLY, CONFIGURATION) {
+        @Override
+        Runnable prepare(Stage stage) throws Exception {
+            return wipe(stage, stage.followers().get(0));
+        }
+    },
+    /** The founder has lost its disk, and gets a snapshot from the time when it was the only voter. */
+    REJOIN_FOUNDER(2, 3, SNAPSHOT_END, JOINT) {
+        @Override
+        Runnable prepare(Stage stage) throws Exception {
+            stage.operator.transferTo("n2");
+            stage.leader = "n2";
+            return wipe(stage, "n1");
+        }
+    },
+    /** The newest voter has lost its disk, and gets a snapshot from before it was a member. */
+    REJOIN_NEWCOMER(2, 3, SNAPSHOT_END, JOINT) {
+        @Override
+        Runnable prepare(Stage stage) throws Exception {
+            stage.operator.transferTo("n1");
+            stage.leader = "n1";
+            return wipe(stage, stage.voters().get(stage.voters().size() - 1));
+        }
+    },
+    /** A voter is so far behind that it needs the leader's snapshot. */
+    SNAPSHOT(3, 5, SNAPSHOT_CHUNK, SNAPSHOT_END) {
+        @Override
+        Runnable prepare(Stage stage) {
+            stage.subject = stage.followers().get(0);
+            stage.isolate(stage.subject, Cut.SILENT);
+            stage.commit();
+            String next = stage.followers().get(0);
+            stage.operator.transferTo(next); // a new term closes a segment, which can then be purged
+            stage.leader = next;
+            stage.commit();
+            stage.voters().stream().filter(node -> !node.equals(stage.subject)).forEach(stage.operator::snapshot);
+            return () -> {
+                stage.reconnect(stage.subject);
+                stage.operator.until(stage.operator::isSettled);
+            };
+        }
+    },
+    ACTIVATE(1, 5, ACTIVATION) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return () -> stage.operator.activate(2);
+        }
+    },
+    /** A client takes over a session, while its predecessor still submits under the same request numbers. */
+    TAKEOVER(1, 5, OPEN_SESSION, SESSION_ENTRY, SESSION_OPENED, SUBMIT, RESULT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            GroupClient predecessor = stage.client(Stage.PREDECESSOR, SHARED_CLIENT_ID);
+            Operator.require("a write", stage.write(predecessor));
+            stage.commit();
+            return () -> {
+                GroupClient successor = stage.client(Stage.SUCCESSOR, SHARED_CLIENT_ID);
+                successor.ready().join();
+                stage.history.read(Stage.PREDECESSOR, () -> predecessor.query(new byte[0]));
+                // Either may lose its session. What they are told must be true.
+                CompletableFuture.allOf(stage.write(successor), stage.write(predecessor))
+                        .exceptionally(lost -> null)
+                        .join();
+            };
+        }
+    };
+
+    private static final long SHARED_CLIENT_ID = 2;
+
+    final Set<Kind> kinds;
+    private final int votersMin;
+    private final int votersMax;
+
+    Protocol(int votersMin, int votersMax, Kind... kinds) {
+        this.votersMin = votersMin;
+        this.votersMax = votersMax;
+        this.kinds = Set.of(kinds);
+    }
+
+    abstract Runnable prepare(Stage stage) throws Exception;
+
+    List<Integer> sizes() {
+        return IntStream.rangeClosed(votersMin, votersMax).boxed().toList();
+    }
+
+    int fewestVoters(int voters) {
+        return this == REMOVE ? voters - 1 : voters;
+    }
+
+    /** Whether the group starts with one node, which takes a snapshot before the others are added. */
+    boolean grows() {
+        return this == REJOIN_FOUNDER || this == REJOIN_NEWCOMER;
+    }
+
+    static void addLearner(Stage stage, String node) {
+        stage.startNew(node);
+        stage.operator.add(node);
+        Operator.require("the learner catches up", stage.operator::isSettled);
+    }
+
+    private static void addLearnerAside(Stage stage) {
+        stage.startNew(NEW);
+        stage.operator.add(NEW);
+    }
+
+    /** Only reads reach the old leader, because a write would hold its answers back. */
+    private static void failOver(Stage stage, Cut incoming) {
+        stage.isolate(stage.leader, incoming);
+        if (stage.voters().size() == 2) { // the other node cannot win alone
+            stage.operator.until(() -> stage.operator.statuses().stream().noneMatch(Status::getLeaderReady));
+            stage.reconnect(stage.leader);
+        }
+        stage.write().join();
+    }
+
+    private static Runnable wipe(Stage stage, String node) throws Exception {
+        stage.subject = node;
+        stage.unavailable.add(node);
+        stage.cluster.wipe(node);
+        return () -> {
+            stage.cluster.start(node, stage.voters(), false);
+            stage.operator.until(stage.operator::isSettled);
+        };
+    }
+}

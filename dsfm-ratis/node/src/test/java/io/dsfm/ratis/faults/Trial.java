@@ -1,0 +1,232 @@
+package io.dsfm.ratis.faults;
+
+import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.peer.MemoryLinks.Message;
+import io.dsfm.ratis.proto.Status;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one case: prepares a group, interrupts the protocol, heals everything, and checks the guarantees. */
+final class Trial {
+
+    private static final Duration USUAL_FLUSH_PAUSE = Duration.ofMillis(5);
+    /** Longer than it takes to send an entry and to kill its sender. */
+    private static final Duration LONG_FLUSH_PAUSE = Duration.ofMillis(100);
+    /** Long enough for every election timeout to expire, and for the election to end. */
+    private static final Duration FAULT_TIME =
+            Cluster.ELECTION_MAX.multipliedBy(5).dividedBy(2);
+    /** A protocol's last messages may follow its end. */
+    private static final Duration TRAILING_TIME = Duration.ofMillis(300);
+
+    /** A leader follows up on inputs with a checkpoint. */
+    private static final Duration CHECKPOINT_TIME = Duration.ofMillis(100);
+
+    private static final long READ_MILLIS = 60;
+    private static final long WRITE_MILLIS = 40;
+
+    private final Case test;
+    private final Stage stage;
+    private final Trap trap;
+    private final ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
+    private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
+
+    /**
+     * How a case ended.
+     *
+     * @param passed the points that the run passed before its fault
+     * @param isInjected false if the run had no fault, or did not come to its point
+     * @param failure null if all checks passed
+     */
+    record Outcome(
+            Case test,
+            List<Point> passed,
+            boolean isInjected,
+            @Nullable String failure) {}
+
+    private Trial(Case test, Stage stage) {
+        this.test = test;
+        this.stage = stage;
+        this.trap = new Trap(test, stage);
+    }
+
+    static Outcome run(Case test, Path directory) {
+        Cluster cluster = new Cluster(
+                directory,
+                test.release(),
+                test.fault() == Fault.KILL_SENDER_UNFLUSHED ? LONG_FLUSH_PAUSE : USUAL_FLUSH_PAUSE,
+                test.protocol() == Protocol.ACTIVATE);
+        Outcome outcome;
+        try (Stage stage = new Stage(cluster, Stage.nodes(test.protocol().grows() ? 1 : test.voters()))) {
+            outcome = new Trial(test, stage).run(directory.getFileName());
+        }
+        try {
+            FileTree.delete(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return outcome;
+    }
+
+    private Outcome run(Path name) {
+        List<String> failures = new ArrayList<>();
+        try {
+            CompletableFuture<Runnable> prepared = inBackground(this::prepare);
+            Threads.await(Stage.BOUND.multipliedBy(2), prepared); // it has several steps
+            Runnable protocol = Operator.require("the preparation", prepared);
+            CompletableFuture<?> done = interrupt(protocol);
+            recover(done);
+        } catch (AssertionError | RuntimeException e) {
+            failures.add(e.getMessage() + " [" + name + ": " + stage.operator.describe() + "]");
+        } finally {
+            load.shutdownNow();
+        }
+        failures.addAll(0, stage.cluster.failures());
+        return new Outcome(
+                test, trap.passed(), trap.sprung.isDone(), failures.isEmpty() ? null : String.join("; ", failures));
+    }
+
+    private Runnable prepare() throws Exception {
+        if (test.protocol() != Protocol.BOOTSTRAP) {
+            stage.founders.forEach(node -> stage.cluster.start(node, stage.founders, false));
+            stage.commit();
+            if (test.protocol().grows()) {
+                grow();
+            }
+            Operator.require("all nodes catch up", stage.operator::isSettled);
+            stage.leader = stage.operator.leader().map(Status::getNode).orElse("n1");
+        }
+        Runnable protocol = test.protocol().prepare(stage);
+        if (test.protocol() != Protocol.BOOTSTRAP && stage.unavailable.isEmpty()) {
+            awaitReadsOnly();
+        }
+        return protocol;
+    }
+
+    /** A leader with an uncommitted entry holds its answers back, which would hide a stale read. */
+    private void awaitReadsOnly() {
+        long before;
+        do {
+            before = lastIndex();
+            Operator.require("a read", stage.read());
+            Threads.pause(CHECKPOINT_TIME);
+        } while (lastIndex() != before);
+    }
+
+    private long lastIndex() {
+        return stage.operator.leader().map(Status::getLastLogIndex).orElse(0L);
+    }
+
+    private void grow() {
+        stage.operator.snapshot("n1");
+        for (String node : Stage.nodes(test.voters()).subList(1, test.voters())) {
+            Protocol.addLearner(stage, node);
+            stage.expectVoter(node, true);
+            stage.operator.promote(node);
+            stage.configurations.remove(0);
+        }
+        stage.commit();
+    }
+
+    /** Runs the protocol into the fault, and lets the fault take effect. Returns the protocol's end. */
+    private CompletableFuture<?> interrupt(Runnable protocol) {
+        load.scheduleWithFixedDelay(stage::readEverywhere, 0, READ_MILLIS, TimeUnit.MILLISECONDS);
+        if (test.isBusy()) {
+            load.scheduleWithFixedDelay(this::writeIfIdle, 0, WRITE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        stage.cluster.links().intercept(trap);
+        CompletableFuture<?> done = CompletableFuture.runAsync(protocol, Threads::start);
+        // A protocol that cuts a link itself may be unable to end before it is healed.
+        Threads.await(FAULT_TIME.multipliedBy(6), CompletableFuture.anyOf(trap.sprung, done));
+        if (Threads.await(TRAILING_TIME, trap.sprung)) {
+            CompletableFuture<?> write = stage.write();
+            Threads.pause(test.fault() == Fault.LOSE_REPLY ? TRAILING_TIME : FAULT_TIME);
+            if (hasQuorum(trap.sprung.join())) {
+                Operator.require("a write during the fault, which leaves a quorum", write);
+            }
+        }
+        return done;
+    }
+
+    private void writeIfIdle() {
+        if (lastWrite.isDone()) {
+            lastWrite = stage.write();
+        }
+    }
+
+    /** Whether the nodes that the fault spares are a majority of each set of voters, and the writer can reach them. */
+    private boolean hasQuorum(Message at) {
+        if (at.from().equals(Stage.WRITER) || at.to().equals(Stage.WRITER)) {
+            return false;
+        }
+        return switch (test.fault()) {
+            case LOSE_REPLY -> hasQuorumWithout("");
+            case CUT_FORWARD, CUT_BACK, CUT_BOTH -> hasQuorumWithout(at.from()) && hasQuorumWithout(at.to());
+            case ISOLATE_SENDER, KILL_SENDER, KILL_SENDER_UNFLUSHED -> hasQuorumWithout(at.from());
+            case KILL_RECEIVER -> hasQuorumWithout(at.to());
+        };
+    }
+
+    private boolean hasQuorumWithout(String node) {
+        Set<String> missing = new HashSet<>(stage.unavailable);
+        missing.add(node);
+        return stage.configurations.stream().allMatch(voters -> {
+            List<String> present =
+                    voters.stream().filter(voter -> !missing.contains(voter)).toList();
+            boolean isConnected = present.stream()
+                    .allMatch(from -> present.stream()
+                            .noneMatch(to -> stage.cluster.links().isCut(from, to)));
+            return isConnected && present.size() > voters.size() / 2;
+        });
+    }
+
+    private void recover(CompletableFuture<?> done) {
+        stage.cluster.links().intercept(stage.cluster.links()::pass);
+        stage.cluster.heal();
+        Operator.require("a write after healing", stage.write());
+        load.shutdown();
+        Operator.require("the end of the load", load::isTerminated);
+        Operator.require("the end of the protocol", done);
+        Operator.require("all members catch up", stage.operator::isSettled);
+        List<String> voters = stage.voters().stream().sorted().toList();
+        Operator.require(
+                "the voters are " + voters,
+                () -> stage.operator
+                        .leader()
+                        .map(Operator::voters)
+                        .filter(voters::equals)
+                        .isPresent());
+        check();
+    }
+
+    private void check() {
+        Operator.require("the end of all writes", stage.history::areWritesDone);
+        String violation = stage.history.violation(Operator.require("a read after healing", stage.read()));
+        if (violation != null) {
+            throw new AssertionError(violation);
+        }
+    }
+
+    private static <T> CompletableFuture<T> inBackground(Callable<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        Threads.start(() -> {
+            try {
+                result.complete(task.call());
+            } catch (Exception | AssertionError e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return result;
+    }
+}
