@@ -7,6 +7,7 @@ import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.peer.LeaderLease;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,9 @@ final class StalenessProtocol {
     private final Execution execution;
     private final LeaderLease lease;
     private final StalenessTracker tracker = new StalenessTracker();
-    /** A request's id is its send time relative to this. */
     private final long startNanos = System.nanoTime();
+    /** A request's id is its send time relative to this. Random, so that replies to an earlier run are recognized. */
+    private final long originNanos = startNanos - ThreadLocalRandom.current().nextLong(1L << 60);
 
     StalenessProtocol(ProgressSender sender, RatisLog log, Execution execution, LeaderLease lease) {
         this.sender = sender;
@@ -35,7 +37,7 @@ final class StalenessProtocol {
     void request() {
         String leader = log.leaderId();
         if (leader != null) {
-            sender.send(leader, Kind.ASK_RELEASED, EntryId.NONE, System.nanoTime() - startNanos);
+            sender.send(leader, Kind.ASK_RELEASED, EntryId.NONE, System.nanoTime() - originNanos);
         }
     }
 
@@ -56,11 +58,11 @@ final class StalenessProtocol {
     }
 
     void onReply(ProgressMessage reply) {
-        tracker.onReply(
-                startNanos + reply.requestId(),
-                reply.watermark().sequence(),
-                reply.entry().index(),
-                appliedIndex());
+        long sentNanos = originNanos + reply.requestId();
+        if (sentNanos - startNanos < 0 || sentNanos - System.nanoTime() > 0) {
+            return;
+        }
+        tracker.onReply(sentNanos, reply.watermark().sequence(), reply.entry().index(), appliedIndex());
     }
 
     /** See {@link StalenessTracker#asOfNanos}. */
