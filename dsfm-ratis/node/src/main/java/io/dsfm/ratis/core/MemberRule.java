@@ -24,8 +24,8 @@ public final class MemberRule {
     /**
      * Returns why a learner must not be promoted now, or null if it may be.
      *
-     * <p>Ratis lets the learner vote only once the change is complete. If the leader fails before that, the available
-     * voters alone must form a majority of the enlarged group. A single-node group is exempt.
+     * <p>If the leader fails during the change, the available voters and the learner must still form a majority of the
+     * enlarged group. A single-node group is exempt.
      *
      * @param voters the current voters, including the leader
      * @param whyNotCaughtUp why the learner is not caught up, or null if it is

@@ -260,8 +260,8 @@ final class GroupStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Called once Ratis has confirmed that some node was leader after the query arrived. The release thread checks that
-     * this node is that leader.
+     * Called once a quorum has confirmed that this node was the leader after the query arrived. The release thread
+     * checks that it is ready.
      */
     @Override
     public CompletableFuture<Message> query(Message request) {

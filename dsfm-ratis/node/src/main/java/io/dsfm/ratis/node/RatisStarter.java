@@ -16,6 +16,7 @@ import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.peer.PeerRpcType;
 import io.dsfm.ratis.peer.PeerWiring;
+import io.dsfm.ratis.peer.RatisState;
 import java.io.IOException;
 import java.net.BindException;
 import java.nio.file.Path;
@@ -70,7 +71,9 @@ final class RatisStarter {
                     })
                     .setOption(RaftStorage.StartupOption.RECOVER)
                     .build();
-            log.start(server, server.getDivision(RatisSettings.groupId(config.group())));
+            RaftServer.Division division = server.getDivision(RatisSettings.groupId(config.group()));
+            RatisState.setElectionsPaused(division, stored.join().isRejoining());
+            log.start(server, division);
         } catch (IOException | RuntimeException e) {
             if (find(e, BindException.class) != null) {
                 throw new ConfigException(new Problem(

@@ -52,7 +52,12 @@ final class DivisionLock {
             RaftServer server, RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
         synchronized (division) {
             requireNoRoleChange(division, request.getLeaderTerm());
-            return server.appendEntriesAsync(CommitBound.apply(request));
+            boolean isAtRisk = LoggedConfigurations.areAtRisk(division, request.getEntriesList());
+            CompletableFuture<AppendEntriesReplyProto> reply = server.appendEntriesAsync(CommitBound.apply(request));
+            if (isAtRisk) {
+                LoggedConfigurations.restore(division, request.getEntries(0).getIndex());
+            }
+            return reply;
         }
     }
 

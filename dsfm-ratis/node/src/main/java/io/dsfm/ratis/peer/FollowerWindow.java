@@ -33,8 +33,13 @@ final class FollowerWindow {
     private long inFlightBytes;
     private boolean isFirstAnswered;
 
-    /** A request in flight. For a heartbeat, {@code firstIndex} is the index of the next entry to send. */
-    record Sent(int epoch, long firstIndex, int entries, int sizeBytes, Timestamp at, long atNanos) {}
+    /**
+     * A request in flight.
+     *
+     * @param firstIndex for a heartbeat, the index of the next entry to send
+     * @param round the latest round of the {@link ReadQuorum} before the request was sent
+     */
+    record Sent(int epoch, long firstIndex, int entries, int sizeBytes, long round, Timestamp at, long atNanos) {}
 
     /** The number of requests with entries in flight. */
     int inFlight() {
@@ -46,8 +51,8 @@ final class FollowerWindow {
         return inFlight < (isFirstAnswered ? IN_FLIGHT_MAX : 1) && inFlightBytes < IN_FLIGHT_BYTES_MAX;
     }
 
-    Sent onSending(long firstIndex, int entries, int sizeBytes) {
-        Sent sent = new Sent(epoch, firstIndex, entries, sizeBytes, Timestamp.currentTime(), System.nanoTime());
+    Sent onSending(long firstIndex, int entries, int sizeBytes, long round) {
+        Sent sent = new Sent(epoch, firstIndex, entries, sizeBytes, round, Timestamp.currentTime(), System.nanoTime());
         if (entries > 0) {
             unanswered.add(sent);
             setInFlightBytes(inFlightBytes + sizeBytes);

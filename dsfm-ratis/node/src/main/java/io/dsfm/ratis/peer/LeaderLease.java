@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks when each follower last acknowledged this leader. While a majority has done so recently, no other leader can
- * have been elected.
+ * Tracks when each follower last acknowledged this leader. While a majority has done so recently, no election timeout
+ * can have produced another leader. Fast failover and leadership transfer can, so no query relies on this.
  *
  * <p>Threading: any thread.
  */

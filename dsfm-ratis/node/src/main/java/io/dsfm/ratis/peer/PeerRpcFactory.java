@@ -10,6 +10,7 @@ import org.apache.ratis.server.ServerFactory;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.jspecify.annotations.Nullable;
 
 /** Creates a Ratis server's RPC layer and log appenders. */
 final class PeerRpcFactory implements ServerFactory {
@@ -18,6 +19,9 @@ final class PeerRpcFactory implements ServerFactory {
     private final PeerWiring wiring;
     /** For each follower, the leadership for which its latest appender was created. */
     private final Map<RaftPeerId, LeaderState> leaderships = new ConcurrentHashMap<>();
+
+    /** The latest leadership whose election was checked. */
+    private volatile @Nullable LeaderState leadership;
 
     PeerRpcFactory(PeerRpcType type, PeerWiring wiring) {
         this.type = type;
@@ -36,6 +40,10 @@ final class PeerRpcFactory implements ServerFactory {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+        if (!state.equals(leadership)) {
+            ((PeerServerRpc) server.getRaftServer().getServerRpc()).requireElected(server);
+            leadership = state;
+        }
         boolean isFirst = !state.equals(leaderships.put(follower.getId(), state));
         return isFirst && PlaceholderAppender.isNeeded(server.getRaftConf(), follower.getId())
                 ? new PlaceholderAppender(server, state, follower)

@@ -31,12 +31,15 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +74,8 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
             Executors.newSingleThreadScheduledExecutor(Daemons.named("peer-timer"));
     private final RequestAdapter adapter;
     private final Map<String, PipelinedLogAppender> appenders = new ConcurrentHashMap<>();
+    private final ReadQuorum reads = new ReadQuorum(appenders::get);
+    private final VoteTally tally = new VoteTally();
     /** Null until this node has had a follower. */
     private volatile @Nullable EarlyCommit earlyCommit;
 
@@ -183,6 +188,42 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         appenders.values().forEach(PipelinedLogAppender::onReady);
     }
 
+    /** See {@link ReadQuorum#confirm}. */
+    CompletableFuture<Void> confirmLeadership(RaftServer.Division division) {
+        CompletableFuture<Void> confirmed = reads.begin(division);
+        if (!confirmed.isDone()) {
+            sendHeld();
+        }
+        return confirmed;
+    }
+
+    ReadQuorum reads() {
+        return reads;
+    }
+
+    @Override
+    public void notifyNotLeader(RaftGroupId group) {
+        reads.onNotLeader();
+    }
+
+    /** Stops the node before it appends anything as the leader of a term that it has not won. */
+    void requireElected(RaftServer.Division division) {
+        long term = division.getInfo().getCurrentTerm();
+        if (!tally.hasWon(division.getId(), term, division.getRaftConf())) {
+            String what = "this node was about to lead without a quorum of votes; restart it, its data is intact: term="
+                    + term;
+            IllegalStateException failure = new IllegalStateException(what);
+            listener.onFailed(what, failure);
+            throw failure;
+        }
+    }
+
+    /** The last entry that a follower has confirmed in this term. */
+    long matchIndex(RaftPeerId follower, long term) {
+        PipelinedLogAppender appender = appenders.get(follower.toString());
+        return appender != null && appender.term() == term ? appender.matchIndex() : RaftLog.INVALID_LOG_INDEX;
+    }
+
     SnapshotListener snapshots() {
         return snapshots;
     }
@@ -241,8 +282,15 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
                     request.getServerRequest().getRequestorId().toStringUtf8());
         }
         RequestVoteRequestProto extended = ExtraFields.withAppliedIndex(request, guard.appliedIndex());
+        RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+        if (!isElector(voter, request.getServerRequest())) {
+            return Ballot.reply(request, true).build();
+        }
         RequestVoteReplyProto reply = awaitWithRetry(() ->
                 ask(PeerMessage.REQUEST_VOTE, request.getServerRequest(), extended, RequestVoteReplyProto.parser()));
+        if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
+            tally.onGranted(voter, request.getCandidateTerm());
+        }
         if (reply.getShouldShutdown()) {
             guard.onRemoved();
         }
@@ -251,6 +299,14 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
             guard.onRefused(target(request.getServerRequest()), refusedAt);
         }
         return reply;
+    }
+
+    /** False for the node that is being promoted or removed. Ratis would require its vote; see {@link VoterChange}. */
+    private boolean isElector(RaftPeerId voter, RaftRpcRequestProto call) throws IOException {
+        RaftConfiguration members = server.getDivision(ProtoUtils.toRaftGroupId(call.getRaftGroupId()))
+                .getRaftConf();
+        return !VoterChange.lists(members.getAllPeers(), voter)
+                || VoterChange.lists(VoterChange.electors(members), voter);
     }
 
     @Override

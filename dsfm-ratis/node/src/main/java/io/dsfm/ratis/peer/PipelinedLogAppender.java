@@ -13,9 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -42,7 +44,7 @@ import org.slf4j.event.Level;
  * <p>Invariants: non-volatile fields are accessed only inside the duty cycle. Requests are sent in log order. After any
  * failure, all unanswered requests are resent, because a lost link fails its requests in no particular order.
  */
-final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.Follower {
+final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.Follower, ReadQuorum.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(PipelinedLogAppender.class);
     /** The limit on the entries in one request. A larger entry is sent alone. */
@@ -50,6 +52,9 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
 
     /** The backoff after a failed request, and the polling interval while the follower is unreachable. */
     static final long RETRY_MILLIS = 20;
+
+    /** The polling interval while an entry must first reach other nodes; see {@link VoterChange}. */
+    private static final long HELD_MILLIS = 2;
 
     /** Beyond this lag, in entries, the log may have to be read from disk, which only the daemon may do. */
     static final long BEHIND_MAX = 128;
@@ -74,6 +79,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     private final ConcurrentLinkedQueue<Completed> completions = new ConcurrentLinkedQueue<>();
     private final FollowerWindow window = new FollowerWindow();
     private final SnapshotSender snapshots;
+    private final VoterChange.Storage storage = this::isStored;
     /** When to retry after a failure, or {@link #NOT_WAITING}. */
     private volatile long retryAtNanos = NOT_WAITING;
 
@@ -86,8 +92,10 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     private long commitReportedNanos = System.nanoTime() - COMMIT_REPORT_NANOS;
 
     private volatile @Nullable Thread daemon;
-    /** The thread that has triggered a heartbeat but not yet read the call id. Ratis's lock allows one at a time. */
-    private volatile @Nullable Thread triggering;
+    /** The latest round of the {@link ReadQuorum} for which a heartbeat was sent. */
+    private long askedRound;
+
+    private volatile long confirmedRound;
 
     /** A completed request, with its serialized reply or its failure. */
     private record Completed(
@@ -121,26 +129,14 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         return getFollower().getMatchIndex();
     }
 
-    /**
-     * Requests a heartbeat for a linearizable read. Ratis calls this while updating its list of pending reads, which
-     * replies also modify, and reads the call id only afterwards. The calling thread must therefore neither send nor
-     * process replies.
-     */
     @Override
-    public void triggerHeartbeat() {
-        triggering = Thread.currentThread();
-        super.triggerHeartbeat();
+    public long confirmedRound() {
+        return confirmedRound;
     }
 
     @Override
     public long getCallId() {
-        long next = callIds.get();
-        if (triggering == Thread.currentThread()) {
-            super.triggerHeartbeat(); // a heartbeat sent in between has too low a call id
-            triggering = null;
-            signal.signal();
-        }
-        return next;
+        return callIds.get();
     }
 
     @Override
@@ -161,14 +157,12 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     /** Called when there are new entries, the commit index has advanced, or a heartbeat is needed. */
     @Override
     public void notifyLogAppender() {
-        if (triggering == Thread.currentThread()) {
-            signal.signal();
-        } else if (!rpc.delay().isHeld()) {
+        if (!rpc.delay().isHeld()) {
             drain();
         }
     }
 
-    /** The link to the follower is up, or delayed entries may be sent. */
+    /** The link to the follower is up, delayed entries may be sent, or a query waits for a heartbeat. */
     void onReady() {
         drain();
     }
@@ -314,7 +308,11 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             }
             default -> warning.log(LOG, Level.WARN, "unknown", this + ": unknown reply: " + reply.getResult());
         }
-        getLeaderState().onAppendEntriesReply(this, reply);
+        // A follower with a different log still acknowledges the leader, unless it is in a later term.
+        if (sent.round() > confirmedRound && reply.getResult() != AppendResult.NOT_LEADER && reply.getTerm() <= term) {
+            confirmedRound = sent.round();
+            rpc.reads().onConfirmed(getServer());
+        }
     }
 
     /**
@@ -340,11 +338,15 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         FollowerInfo follower = getFollower();
         long lost = window.firstUnanswered(follower.getNextIndex());
         startEpoch();
-        retryAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
         long next = Math.max(lost, follower.getMatchIndex() + 1);
         if (next < follower.getNextIndex()) {
             follower.setNextIndex(next);
         }
+        retryAfter(RETRY_MILLIS);
+    }
+
+    private void retryAfter(long millis) {
+        retryAtNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         if (Thread.currentThread() != daemon) {
             signal.signal(); // the daemon may be asleep until the next heartbeat
         }
@@ -352,6 +354,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
 
     private void startEpoch() {
         window.startEpoch();
+        askedRound = confirmedRound;
         commitNotifier.onLost();
     }
 
@@ -359,6 +362,8 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         while (isRunning() && !isInstalling && mayTry()) {
             boolean hasEntries = hasAppendEntries();
             boolean isHeartbeatDue = getHeartbeatWaitTimeMs() <= 0
+                    // One at a time, so that queries which arrive meanwhile share the next.
+                    || rpc.reads().round() > confirmedRound && askedRound <= confirmedRound
                     // With entries in flight, wait for their replies before sending the commit index.
                     || !hasEntries
                             && window.inFlight() == 0
@@ -379,12 +384,12 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
                 return;
             }
             if (isHeartbeatDue) {
-                // Reset before taking the call id, so that any later trigger gets its own heartbeat.
                 resetHeartbeatTrigger();
             }
             long urgent = rpc.delay().urgent(); // read first, so that the request includes these urgent entries
             AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), isHeartbeatDue);
-            if (request == null) {
+            // After a step-down, the entries and the commit index may have been read from different leaders' logs.
+            if (request == null || !isRunning()) {
                 return;
             }
             if (request.getEntriesCount() > 0) {
@@ -414,6 +419,11 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         if (entries.isEmpty()) {
             return null;
         }
+        entries = VoterChange.sendable(entries, getFollowerId(), log.getLastCommittedIndex(), storage);
+        if (entries.isEmpty()) {
+            retryAfter(HELD_MILLIS);
+            return null;
+        }
         AppendEntriesRequestProto lean = previous == null
                 ? null
                 : template.tryBuild(entries, previous, log.getLastCommittedIndex(), callId, System.nanoTime());
@@ -432,6 +442,11 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         return request.getInitializing() && isMember()
                 ? request.toBuilder().setInitializing(false).build()
                 : request;
+    }
+
+    private boolean isStored(RaftPeerId voter, long index) {
+        return (voter.equals(getServer().getId()) ? getRaftLog().getFlushIndex() : rpc.matchIndex(voter, term))
+                >= index;
     }
 
     private boolean isMember() {
@@ -466,8 +481,11 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         long firstIndex = entries > 0
                 ? request.getEntries(0).getIndex()
                 : request.hasPreviousLog() ? request.getPreviousLog().getIndex() + 1 : RaftLog.LEAST_VALID_LOG_INDEX;
-        Sent sent = window.onSending(firstIndex, entries, request.getSerializedSize());
-        if (entries > 0) {
+        Sent sent = window.onSending(
+                firstIndex, entries, request.getSerializedSize(), rpc.reads().round());
+        if (entries == 0) {
+            askedRound = sent.round();
+        } else {
             isFollowerEmpty = false; // even if no reply arrives
             long lastIndex = request.getEntries(entries - 1).getIndex();
             getFollower().increaseNextIndex(lastIndex + 1);

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.peer;
 
+import static io.dsfm.ratis.peer.VoterChange.lists;
+
 import java.lang.reflect.Proxy;
-import java.util.Collection;
 import java.util.Comparator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -41,10 +41,6 @@ final class PlaceholderAppender extends LogAppenderBase {
         return lists(members.getCurrentPeers(RaftPeerRole.FOLLOWER), node)
                 ? lists(members.getPreviousPeers(RaftPeerRole.LISTENER), node)
                 : !lists(members.getCurrentPeers(RaftPeerRole.LISTENER), node);
-    }
-
-    private static boolean lists(Collection<RaftPeer> peers, RaftPeerId node) {
-        return peers.stream().map(RaftPeer::getId).anyMatch(node::equals);
     }
 
     private static FollowerInfo withId(FollowerInfo follower, RaftPeerId id) {

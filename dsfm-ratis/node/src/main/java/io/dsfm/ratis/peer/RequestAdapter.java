@@ -319,7 +319,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         TermIndexProto last = request.getCandidateLastEntry();
         long refusedAt = guard.judge(from, ExtraFields.appliedIndex(request), last.getTerm(), last.getIndex());
         if (refusedAt == ElectionGuard.GRANTED) {
-            RequestVoteReplyProto reply = server.requestVote(request);
+            RequestVoteReplyProto reply = Ballot.cast(server, request);
             if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
                 guard.onVoted(request.getCandidateTerm(), from);
             }
@@ -336,7 +336,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         RequestVoteRequestProto lacking = request.toBuilder()
                 .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(0).setIndex(0))
                 .build();
-        return ExtraFields.withRefusedAt(server.requestVote(lacking), refusedAt);
+        return ExtraFields.withRefusedAt(Ballot.cast(server, lacking), refusedAt);
     }
 
     /**

@@ -116,9 +116,7 @@ final class GroupLifecycleTest {
             TestGroup.eventually(
                     "all voters have the first entry",
                     () -> logs.stream().allMatch(log -> log.lastEntry().term() > 0));
-            for (RatisLog log : logs) {
-                TestGroup.eventually("elections are off", () -> log.trySetElectionsEnabled(false));
-            }
+            logs.forEach(log -> log.setElectionsEnabled(false));
             for (RatisLog log : logs) {
                 log.abandonElection(voters);
             }
@@ -126,7 +124,7 @@ final class GroupLifecycleTest {
             JoinCoordinator join = group.start("n4").parts().join;
             TestGroup.eventually(
                     "n4 has all replies", () -> !join.warnings().toString().contains("does not answer"));
-            logs.forEach(log -> log.trySetElectionsEnabled(true));
+            logs.forEach(log -> log.setElectionsEnabled(true));
 
             await("n4", OBSERVER);
         }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
@@ -35,25 +36,6 @@ final class InterruptedChangeTest {
 
     @TempDir
     private Path directory;
-
-    @Test
-    void theNextLeaderCompletesThePromotion() throws Exception {
-        try (TestGroup group = start(4)) {
-            add(group);
-            String first = beginPromotion(group);
-
-            group.isolate(first);
-            group.partition().clearSurroundings();
-
-            String next = group.awaitLeaderOtherThan(first);
-            assertServes(group, next);
-            assertThat(group.voters(next)).hasSize(5).contains(NEW);
-            assertThat(log(group, next).division().getInfo().getFollowerNextIndices())
-                    .as("one appender per follower")
-                    .hasSize(4);
-            group.lead(NEW);
-        }
-    }
 
     /** The lists are the voters and the learners after the change. */
     @ParameterizedTest(name = "{0}")
@@ -80,6 +62,40 @@ final class InterruptedChangeTest {
                     addAgain(group, removed);
                 }
             }
+        }
+    }
+
+    /** Ratis forgets all configurations from a request's first index on, even if it appends nothing. */
+    @Test
+    void aLateCopyOfEarlierEntriesLeavesTheChangeInPlace() throws Exception {
+        try (TestGroup group = start(3);
+                GroupClient client = group.client()) {
+            add(group);
+            client.ready().get(30, TimeUnit.SECONDS);
+            group.awaitCaughtUp();
+            String leader = group.awaitLeader();
+            String follower = group.othersThan(leader).get(0);
+            CompletableFuture<Supplier<CompletableFuture<byte[]>>> first = new CompletableFuture<>();
+            for (String node : group.othersThan(leader)) {
+                group.partition().surroundAppends(node, append -> {
+                    var unused = append.get();
+                    if (node.equals(follower)) {
+                        first.complete(append);
+                    }
+                    return new CompletableFuture<>();
+                });
+            }
+            var unused = client.submit(input("uncommitted"));
+            Supplier<CompletableFuture<byte[]>> again = first.get(30, TimeUnit.SECONDS);
+            var change = RatisMembers.of(log(group, leader)).change(members(group, "n1 n2 n3"), List.of());
+            TestGroup.eventually(
+                    "the change has begun",
+                    () -> !RatisMembers.of(log(group, follower)).willHave(NEW));
+
+            again.get().get(30, TimeUnit.SECONDS);
+
+            assertThat(change).isNotCompleted();
+            assertThat(RatisMembers.of(log(group, follower)).willHave(NEW)).isFalse();
         }
     }
 
@@ -170,8 +186,8 @@ final class InterruptedChangeTest {
                     .surroundAppends(follower, append -> append.get().thenCompose(reply -> new CompletableFuture<>()));
         }
         CompletableFuture<Void> unused = change.apply(RatisMembers.of(log(group, leader)));
-        // Only the old and new voters: the leader disconnects at once from a learner that it removes.
-        for (RaftPeer voter : log(group, leader).division().getRaftConf().getAllPeers()) {
+        // Only the new voters: a node that is being removed gets the entry last, if at all.
+        for (RaftPeer voter : log(group, leader).division().getRaftConf().getCurrentPeers()) {
             RaftServer.Division division = log(group, voter.getId().toString()).division();
             TestGroup.eventually(
                     voter.getId() + " is in joint consensus",

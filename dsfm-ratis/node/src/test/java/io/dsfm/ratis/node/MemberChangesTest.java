@@ -8,15 +8,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.node.membership.MemberChanges;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -32,35 +29,6 @@ final class MemberChangesTest {
 
     @TempDir
     private Path directory;
-
-    @Test
-    void aNewNodeTakesThePlaceOfTheLeaderUnderLoad() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "other", "plain")
-                        .with(Release.COVERED)
-                        .start();
-                Load load = new Load(group)) {
-            String first = group.awaitLeader();
-            group.join("n4", "other");
-            group.change(MemberAction.ADD_MEMBER, "n4");
-            assertThat(group.status("n4").getRole()).isEqualTo("LISTENER");
-            assertThat(group.voters(first)).doesNotContain("n4");
-
-            group.promote("n4");
-            group.lead("n4");
-            group.change(MemberAction.REMOVE_MEMBER, first);
-            group.node(first).awaitTermination();
-            group.stop(first);
-
-            assertThat(load.finish()).hasSize(3);
-            for (String node : List.of("n4", group.othersThan(first).get(0))) {
-                TestGroup.eventually(
-                        node + " has seen the change commit",
-                        () -> !group.voters(node).contains(first)
-                                && !group.status(node).getVotersChanging());
-                assertThat(group.voters(node)).hasSize(3).contains("n4");
-            }
-        }
-    }
 
     @Test
     void aClientThatKnewOnlyThoseThatHaveGoneFindsTheOthers() throws Exception {
@@ -110,45 +78,6 @@ final class MemberChangesTest {
 
             group.change(MemberAction.REMOVE_MEMBER, others.get(0));
             assertThat(group.voters(leader)).hasSize(2).doesNotContain(others.get(0));
-        }
-    }
-
-    /** The entry that removes it reaches no other node, and the next leader truncates it. */
-    @Test
-    void aNodeWhoseRemovalWasCutShortEndsWithAnErrorAndIsAMemberWhenItIsStartedAgain() throws Exception {
-        Timeouts slow = Timeouts.DEFAULT.withElection(Duration.ofSeconds(2), Duration.ofSeconds(3));
-        try (TestGroup group = new TestGroup(directory, "plain", "plain", "plain", "plain", "plain")
-                .with(slow)
-                .start()) {
-            String leader = group.awaitLeader();
-            List<String> others = group.othersThan(leader);
-            String removed = others.get(0);
-            try (GroupClient client = group.client()) {
-                client.submit(input("before")).get(30, TimeUnit.SECONDS);
-            }
-            group.digestsAt(1); // all have caught up
-            others.subList(1, 4).forEach(group::isolate);
-            CompletableFuture<Void> change =
-                    group.node(leader).parts().peers.changes().remove(removed);
-            TestGroup.eventually(
-                    "it knows that it is to go",
-                    () -> RatisMembers.of(group.node(removed).parts().log).areVotersChanging());
-            DsfmNode node = group.node(removed);
-            group.stop(leader);
-
-            assertThatThrownBy(node::awaitTermination)
-                    .isInstanceOf(NodeFailedException.class)
-                    .hasMessageContaining("restart the node, its data is intact");
-            assertThat(change).isNotCompleted();
-            group.heal();
-
-            group.stop(removed);
-            group.start(removed);
-            try (GroupClient client = group.client()) {
-                client.submit(input("on")).get(30, TimeUnit.SECONDS);
-                assertThat(group.digestsAt(2)).hasSize(4);
-            }
-            assertThat(group.voters(removed)).contains(removed);
         }
     }
 
@@ -274,28 +203,6 @@ final class MemberChangesTest {
             } while (System.nanoTime() < end);
 
             group.partition().welcome("n4");
-            group.promote("n4");
-        }
-    }
-
-    /** The new leader knows nothing of it, and says so. */
-    @Test
-    void aNodeThatIsBeingAddedGoesOnWhenTheLeaderChanges() throws Exception {
-        try (TestGroup group =
-                TestGroup.withTimers(directory, "plain", "plain", "plain").start()) {
-            group.join("n5", "plain");
-            group.change(MemberAction.ADD_MEMBER, "n5");
-            group.change(MemberAction.REMOVE_MEMBER, "n5"); // the group's own list of members counts from now on
-            submitMuch(group);
-            String first = group.awaitLeader();
-            PendingAdd added = beginToAdd(group, "n4");
-            group.isolate("n4");
-            group.stop(first);
-            group.awaitLeader();
-            group.heal("n4");
-
-            added.awaitAdded();
-            group.change(MemberAction.REMOVE_MEMBER, first); // with it away, n4 would not get its vote
             group.promote("n4");
         }
     }

@@ -128,10 +128,9 @@ final class AppenderFixture implements AutoCloseable {
                         .toByteArray());
     }
 
-    /** Asks for a heartbeat as a query does; gives from which call on it counts. */
-    long askForHeartbeat() {
+    /** Asks for a heartbeat as Ratis does. */
+    void askForHeartbeat() {
         appender.triggerHeartbeat();
-        return appender.getCallId();
     }
 
     List<Long> indexes(int request) {

@@ -14,8 +14,10 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +26,7 @@ class PeerServerRpcTest {
     private static final RaftRpcRequestProto TO = RaftRpcRequestProto.newBuilder()
             .setRequestorId(ByteString.copyFromUtf8("n1"))
             .setReplyId(ByteString.copyFromUtf8("n2"))
+            .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.emptyGroupId()))
             .setCallId(7)
             .build();
     private static final StartLeaderElectionRequestProto STAND =
@@ -38,6 +41,10 @@ class PeerServerRpcTest {
     private PeerServerRpc rpc() {
         Map<String, Stub.Method> server = new HashMap<>();
         server.put("getProperties", args -> new RaftProperties());
+        server.put(
+                "getDivision",
+                args -> Stub.of(
+                        RaftServer.Division.class, Map.of("getRaftConf", none -> VoterChangeTest.members(0, 3))));
         Map<String, Stub.Method> network = new HashMap<>();
         network.put("ask", args -> answers.get(Math.min(asked++, answers.size() - 1)));
         network.put("close", args -> null);

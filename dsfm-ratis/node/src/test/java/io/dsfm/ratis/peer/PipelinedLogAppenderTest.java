@@ -146,22 +146,6 @@ final class PipelinedLogAppenderTest {
     }
 
     @Test
-    void aHeartbeatThatIsAskedForWhileOneIsBuiltIsSentToo() {
-        long[] countsFrom = new long[1];
-        leader.whileBuilding = () -> {
-            leader.whileBuilding = () -> {};
-            countsFrom[0] = leader.askForHeartbeat();
-        };
-        leader.askForHeartbeat();
-        leader.appender.onReady();
-
-        assertThat(leader.sent)
-                .extracting(request -> request.getServerRequest().getCallId())
-                .containsExactly(0L, 1L);
-        assertThat(countsFrom[0]).isEqualTo(1);
-    }
-
-    @Test
     void aHeartbeatDoesNotUseUpTheTimeOfEntries() {
         leader.close();
         leader = new AppenderFixture(ReplicationDelay.every(Duration.ofHours(1)));

@@ -25,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -331,8 +332,10 @@ final class RequestAdapterTest {
                         "getFlushIndex", args -> flushIndex,
                         "getNextIndex", args -> logEnd,
                         "getTermIndex", args -> TermIndex.valueOf(logTerm, (long) args[0])));
-        RaftServer.Division division =
-                Stub.of(RaftServer.Division.class, Map.of("getInfo", args -> info, "getRaftLog", args -> log));
+        RaftConfiguration members = Stub.of(RaftConfiguration.class, Map.of("getLogEntryIndex", args -> -1L));
+        RaftServer.Division division = Stub.of(
+                RaftServer.Division.class,
+                Map.of("getInfo", args -> info, "getRaftLog", args -> log, "getRaftConf", args -> members));
         return Stub.of(
                 RaftServer.class,
                 Map.of(

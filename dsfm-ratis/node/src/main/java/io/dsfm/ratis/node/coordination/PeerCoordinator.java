@@ -382,8 +382,6 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         try {
             if (!division.onTick()) {
                 stopTicking();
-            } else if (division.isClosed()) {
-                askWhetherRemoved();
             } else {
                 tickOpenDivision(housekeeping);
             }
@@ -494,10 +492,10 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
                     },
                     network.hasHeardCallers());
             if (hasJoined) {
+                membership.follow(); // enables or disables elections, before any entry can change the members
                 appendGate.open();
             }
             if (hasJoined && join.isAlone()) {
-                membership.follow(); // enables elections
                 log.startFirstElection();
             }
             join.onProgress();

@@ -32,9 +32,6 @@ public final class DivisionMonitor {
     /** Allows for a slow disk: a candidate persists its vote before it sends any request. */
     private static final long SILENT_MILLIS_MIN = 3_000;
 
-    /** Long enough to elect a leader if the group has a quorum. */
-    private static final long REMOVAL_WAIT_MILLIS = 5_000;
-
     private final NodeConfig config;
     private final Members members;
     private final MembershipTracker tracker;
@@ -44,12 +41,7 @@ public final class DivisionMonitor {
     /** A working candidate requests votes at least once per election timeout. */
     private final long silentTicksMax;
 
-    /** How many ticks to wait for a leader to say whether this node was removed. */
-    private final long removalWaitTicksMax;
-
     private volatile boolean isRemoved;
-    private boolean isClosed;
-    private long closedTicks;
     private volatile boolean hasAsked;
     private long silentTicks;
     private long timesStuck;
@@ -78,7 +70,6 @@ public final class DivisionMonitor {
         long silentMillis =
                 Math.max(SILENT_MILLIS_MIN, 2 * config.timeouts().electionMax().toMillis());
         this.silentTicksMax = silentMillis / tickMillis + 1;
-        this.removalWaitTicksMax = (REMOVAL_WAIT_MILLIS + silentMillis) / tickMillis;
     }
 
     /** Called when this node requests a vote. */
@@ -93,11 +84,6 @@ public final class DivisionMonitor {
         }
     }
 
-    /** Whether the division has closed for a reason that is not known yet. */
-    public boolean isClosed() {
-        return isClosed;
-    }
-
     /** Checks the division. Returns false if the node must stop. */
     public boolean onTick() {
         if (isRemoved) {
@@ -106,8 +92,8 @@ public final class DivisionMonitor {
         }
         DivisionInfo info = log.division().getInfo();
         if (!info.isAlive()) {
-            isClosed = true;
-            return awaitsRemovalNotice();
+            onClosed();
+            return false;
         }
         boolean isStuck =
                 info.isCandidate() && !hasAsked && members.willVote(config.node()) && tracker.shouldCampaign();
@@ -120,33 +106,10 @@ public final class DivisionMonitor {
         return true;
     }
 
-    /**
-     * Decides why the division has closed, and returns true to keep waiting. Ratis closes a division that campaigns
-     * while the latest configuration entry excludes it. That entry may never commit if its leader has failed, in which
-     * case this node is still a member and the group may need it. A node that is being added cannot have been removed.
-     */
-    private boolean awaitsRemovalNotice() {
-        RatisMembers configuration = RatisMembers.of(log);
-        if (configuration.willHave(config.node()) || tracker.isNew()) {
-            onClosed();
-            return false;
-        }
-        if (configuration.areInForce()) {
-            removed.run();
-            return false;
-        }
-        if (++closedTicks > removalWaitTicksMax) {
-            fatal.onFatal(
-                    "this node's removal was started but no leader has confirmed it: restart the node, its data is intact",
-                    new IllegalStateException("the division closed during a membership change"));
-            return false;
-        }
-        return true;
-    }
-
+    /** Ratis also closes a division that campaigns outside its configuration, before elections could be disabled. */
     private void onClosed() {
         List<String> damage = log.findDamage();
-        String errors = tracker.shouldCampaign()
+        String errors = RatisMembers.of(log).willHave(config.node())
                 ? "see the errors above"
                 : "see the errors above; if there are none, restart the node: its data is intact";
         String why = damage.isEmpty() ? errors : "damaged files: " + String.join(", ", damage);

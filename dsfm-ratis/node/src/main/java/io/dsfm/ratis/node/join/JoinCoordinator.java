@@ -151,6 +151,14 @@ public final class JoinCoordinator {
                         || state.admittedAt() != null); // read in the order in which they are written
     }
 
+    /**
+     * Whether this node has lost data that it has not recovered yet. Its log may end in the distant past, where it was
+     * the only voter or not a member.
+     */
+    public boolean isRejoining() {
+        return state.status() == JoinStatus.JOINING && !isAlone();
+    }
+
     /** Whether this node's addition to the group has committed during this run. */
     public boolean isAdded() {
         return isAdded;

@@ -1,6 +1,9 @@
 package io.dsfm.ratis.node.log;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.peer.Ballot;
+import io.dsfm.ratis.peer.RatisState;
+import io.dsfm.ratis.peer.ReadQuorum;
 import io.dsfm.ratis.peer.ReplicationDelay;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,12 +15,10 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.LeaderElectionManagementRequest;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
@@ -105,8 +106,13 @@ public final class RatisLog implements LogWriter {
         });
     }
 
-    /** Runs a linearizable read. Fails if no leader confirms the read index. */
+    /** Runs a linearizable read. Fails unless a quorum confirms that this node leads. */
     public CompletableFuture<byte[]> query(byte[] query) {
+        return ReadQuorum.confirm(division).thenCompose(confirmed -> read(query));
+    }
+
+    /** Ratis waits until this leader is ready, and has applied what is committed. */
+    private CompletableFuture<byte[]> read(byte[] query) {
         return submit(request(RaftClientRequest.readRequestType(), query)).thenApply(reply -> {
             if (reply.getException() != null) {
                 throw new CompletionException(reply.getException());
@@ -170,12 +176,14 @@ public final class RatisLog implements LogWriter {
      */
     public void advanceTerm(long term) throws IOException {
         EntryId last = lastEntry();
-        server.requestVote(RequestVoteRequestProto.newBuilder()
-                .setServerRequest(requestOf(server.getId().toString()))
-                .setCandidateTerm(term)
-                .setCandidateLastEntry(
-                        TermIndex.valueOf(last.term(), last.index()).toProto())
-                .build());
+        Ballot.cast(
+                server,
+                RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(requestOf(server.getId().toString()))
+                        .setCandidateTerm(term)
+                        .setCandidateLastEntry(
+                                TermIndex.valueOf(last.term(), last.index()).toProto())
+                        .build());
         if (term() < term) {
             throw new IOException("could not advance to the group's term: term=" + term() + ", accepted: " + term);
         }
@@ -264,30 +272,16 @@ public final class RatisLog implements LogWriter {
     }
 
     /**
-     * Whether the division is running and can vote. It stays in the starting state until its log lists this node or a
+     * Whether the division is running and can campaign. It stays in the starting state until its log lists this node or a
      * leader confirms that this node is a member.
      */
     public boolean isStarted() {
         return division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
     }
 
-    /**
-     * Enables or disables campaigning after an election timeout. It is enabled by default.
-     *
-     * @return false if the division has not started yet
-     */
-    public boolean trySetElectionsEnabled(boolean isEnabled) {
-        if (!isStarted()) {
-            return false;
-        }
-        RaftGroupId group = division.getMemberId().getGroupId();
-        LeaderElectionManagementRequest request = isEnabled
-                ? LeaderElectionManagementRequest.newResume(clientId, server.getId(), group, nextCallId())
-                : LeaderElectionManagementRequest.newPause(clientId, server.getId(), group, nextCallId());
-        // Ratis applies the request before returning, so calls cannot be reordered.
-        return server.leaderElectionManagementAsync(request)
-                .handle((reply, failure) -> failure == null && reply.isSuccess())
-                .getNow(false);
+    /** Enables or disables campaigning after an election timeout. */
+    public void setElectionsEnabled(boolean isEnabled) {
+        RatisState.setElectionsPaused(division, !isEnabled);
     }
 
     /** The last entry that this node knows to be committed and has on disk. */

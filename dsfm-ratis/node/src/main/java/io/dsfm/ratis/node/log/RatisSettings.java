@@ -100,6 +100,7 @@ public final class RatisSettings {
         setTimeouts(properties, config.timeouts());
         setLog(properties, config);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+        RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false); // see ReadQuorum
         // The node schedules its own snapshots.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         // DSFM deduplicates with its own sessions and never reuses a Ratis call id.

@@ -78,9 +78,7 @@ public final class MembershipTracker {
     /** Whether the log has listed this node as a member during this run, even if a later entry removes it. */
     private boolean isKnownAsMember;
     /** Whether Ratis should start elections. */
-    private boolean shouldCampaign = true;
-    /** Whether Ratis is currently set to start elections. */
-    private boolean areElectionsEnabled = true;
+    private boolean shouldCampaign;
     /** The configuration that was last processed completely, or null if work remains. */
     private @Nullable RatisMembers settled;
 
@@ -92,6 +90,7 @@ public final class MembershipTracker {
             Dependents dependents,
             JoinCoordinator join) {
         this.join = join;
+        this.shouldCampaign = !join.isRejoining(); // as Ratis is started
         this.self = config.node();
         this.directory = directory;
         this.members = members;
@@ -128,7 +127,7 @@ public final class MembershipTracker {
         EntryId committed = log.lastCommittedEntry();
         EntryId last = log.lastEntry();
         RatisMembers configuration = RatisMembers.of(log);
-        if (join.isStale(last)) {
+        if (join.isStale(last) || join.isRejoining()) {
             setElectionsEnabled(false);
             return;
         }
@@ -167,11 +166,7 @@ public final class MembershipTracker {
             }
         }
         updateElections(configuration, list);
-        boolean isSteady = isInForce
-                && isCounting
-                && !isChangingVoters
-                && newcomer == null
-                && shouldCampaign == areElectionsEnabled;
+        boolean isSteady = isInForce && isCounting && !isChangingVoters && newcomer == null;
         settled = isSteady && !join.isNew() ? configuration : null;
     }
 
@@ -308,6 +303,8 @@ public final class MembershipTracker {
     private void updateElections(RatisMembers configuration, MemberList list) {
         boolean hasVote = join.isNew() ? list.voterIds().contains(self) : !list.isObserver(self);
         hasVote &= !join.isAlone() || join.isParticipating(); // an empty lone voter would elect itself
+        // During its own removal, Ratis would close the division, although the removal may never commit.
+        hasVote &= configuration.votersNext().contains(self);
         // If elected during its own promotion, this node would count as its own follower, one that never replies.
         hasVote &= !configuration.areVotersChanging()
                 || configuration.votersInForce().contains(self);
@@ -316,9 +313,9 @@ public final class MembershipTracker {
     }
 
     private void setElectionsEnabled(boolean should) {
-        shouldCampaign = should;
-        if (should != areElectionsEnabled && log.trySetElectionsEnabled(should)) {
-            areElectionsEnabled = should; // on failure, the next tick retries
+        if (should != shouldCampaign) {
+            shouldCampaign = should;
+            log.setElectionsEnabled(should);
         }
     }
 
