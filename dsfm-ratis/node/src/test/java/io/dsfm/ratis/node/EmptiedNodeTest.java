@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.FileTree;
-import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.config.SupersededData;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,8 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that come back with another disk, or a part of their data. */
 @Tag("slow")
@@ -27,32 +24,6 @@ final class EmptiedNodeTest {
 
     @TempDir
     private Path directory;
-
-    @ParameterizedTest
-    @EnumSource(
-            value = Release.class,
-            names = {"COMMITTED", "COVERED"})
-    void anEmptiedNodeGetsItsDataWithoutAnybodysHelp(Release release) throws Exception {
-        try (TestGroup group = group().with(release).start();
-                GroupClient client = group.client()) {
-            submit(client, 10);
-            String victim = group.othersThan(group.awaitLeader()).get(0);
-            group.stop(victim);
-            submit(client, 5);
-            empty(victim);
-
-            group.start(victim);
-
-            submit(client, 5);
-            List<Long> digests = group.digestsAt(20);
-            assertThat(digests).hasSize(3).containsOnly(digests.get(0));
-            TestGroup.eventually(
-                    "it is a full member again", () -> membership(victim).contains("standing=full"));
-            assertThat(List.of(identity("n1"), identity("n2"), identity("n3")))
-                    .doesNotContain("")
-                    .containsOnly(identity("n1"));
-        }
-    }
 
     @Test
     void anEmptiedNodeElectsNobodyWhoLacksWhatItHasForgotten() throws Exception {

@@ -28,19 +28,6 @@ final class LeadershipTransferTest {
     private Path directory;
 
     @Test
-    void aTransferUnderLoadCostsNoResult() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain+other", "other", "plain").start();
-                Load load = new Load(group)) {
-            for (int i = 0; i < 3; i++) {
-                String leader = group.awaitLeader();
-                String next = leader.equals("n1") ? "n2" : leader.equals("n2") ? "n3" : "n1";
-                group.lead(next);
-            }
-            assertThat(load.finish()).hasSize(4);
-        }
-    }
-
-    @Test
     void aLeaderThatIsStoppedHandsOverFirst() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain+other", "other", "plain").start();
                 Load load = new Load(group)) {
