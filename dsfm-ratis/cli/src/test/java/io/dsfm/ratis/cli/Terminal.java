@@ -80,10 +80,17 @@ final class Terminal implements AutoCloseable {
                 .redirectInput(new File("/dev/null"))
                 .start();
         try {
-            assertThat(bash.waitFor(500, TimeUnit.SECONDS)).as("ended in time").isTrue();
+            boolean hasEnded = bash.waitFor(500, TimeUnit.SECONDS);
+            assertThat(hasEnded)
+                    .as("ended in time: %s--- %s%s", Files.readString(printed), Files.readString(complained), logs())
+                    .isTrue();
         } finally {
             bash.descendants().forEach(ProcessHandle::destroyForcibly);
             bash.destroyForcibly();
+            // A node that a script started in the background is no longer a descendant.
+            ProcessHandle.allProcesses()
+                    .filter(process -> process.info().commandLine().orElse("").contains("-Ddsfm.home=" + home + " "))
+                    .forEach(ProcessHandle::destroyForcibly);
         }
 
         Matcher section =
