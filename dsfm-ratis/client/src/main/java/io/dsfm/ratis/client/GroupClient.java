@@ -54,8 +54,10 @@ public interface GroupClient extends AutoCloseable {
      * Submits an input with the default deadline. The future completes with the final result, never with a provisional
      * one. Blocks while {@link ClientOptions#window()} requests are in flight.
      *
-     * @param input the input, within the group's size limit; it is not copied, so do not modify it until the future
-     *     completes
+     * <p>Cancelling the future, or completing it with {@code orTimeout}, does not withdraw the request.
+     *
+     * @param input the input, within the group's size limit; it is not copied, so do not modify it until this client
+     *     completes the future, or at all if you complete the future yourself
      */
     CompletableFuture<Result> submit(byte[] input);
 

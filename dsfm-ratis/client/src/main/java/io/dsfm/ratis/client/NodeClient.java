@@ -48,7 +48,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: thread-safe. Futures complete on the client's I/O thread.
  *
  * <p>Failure: a future fails with {@link RefusedException} if the node refused the request or was unreachable, and with
- * {@link IndeterminateException} on a timeout or a lost connection. Nothing is retried.
+ * {@link IndeterminateException} on a timeout or a lost connection. Nothing is retried. A command that
+ * fails after it has begun, such as a membership change whose leader is deposed, is reported as refused too, although
+ * the next leader may complete it. Check the status before you repeat it.
  */
 public final class NodeClient implements AutoCloseable {
 
