@@ -43,12 +43,12 @@ final class StalenessProtocol {
 
     /** Replies if this node is the leader. */
     void onRequest(String from, long requestId) {
-        // Read the lease first: everything released before its last renewal is committed in this leader's log.
+        long term = sender.leaderTerm(); // first, because the commit index lags until a new leader is ready
+        // Then the lease: everything released before its last renewal is committed in this leader's log.
         long leaseAgeNanos = lease.ageNanos(System.nanoTime());
         long index = Math.max(
                 log.division().getRaftLog().getLastCommittedIndex(),
                 execution.release().released().index());
-        long term = sender.leaderTerm();
         if (term != ProgressSender.NOT_LEADING && leaseAgeNanos != Long.MAX_VALUE) {
             Watermark age = new Watermark(0, 0, leaseAgeNanos);
             sender.send(
