@@ -6,8 +6,10 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -62,11 +64,20 @@ final class DivisionLock {
     }
 
     static InstallSnapshotReplyProto install(
-            RaftServer server, RaftServer.Division division, InstallSnapshotRequestProto chunk) throws IOException {
+            RaftServer server,
+            RaftServer.Division division,
+            InstallSnapshotRequestProto chunk,
+            SnapshotListener listener)
+            throws IOException {
         stepDownFor(server, division, chunk.getServerRequest(), chunk.getLeaderTerm());
         synchronized (division) {
             requireNoRoleChange(division, chunk.getLeaderTerm());
-            return server.installSnapshot(SnapshotMembers.screen(chunk, division));
+            InstallSnapshotReplyProto reply = server.installSnapshot(SnapshotMembers.screen(chunk, division));
+            if (chunk.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+                TermIndexProto last = chunk.getSnapshotChunk().getTermIndex();
+                listener.onLogReplaced(last.getTerm(), last.getIndex());
+            }
+            return reply;
         }
     }
 

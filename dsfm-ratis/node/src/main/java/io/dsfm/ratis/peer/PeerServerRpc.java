@@ -206,14 +206,20 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         reads.onNotLeader();
     }
 
-    /** Stops the node before it appends anything as the leader of a term that it has not won. */
+    /**
+     * Aborts the start of a leadership that this node has not won, before it appends anything. Ratis has already changed
+     * the role and still holds its lock, so the node steps down inline.
+     */
     void requireElected(RaftServer.Division division) {
         long term = division.getInfo().getCurrentTerm();
         if (!tally.hasWon(division.getId(), term, division.getRaftConf())) {
-            String what = "this node was about to lead without a quorum of votes; restart it, its data is intact: term="
-                    + term;
+            String what = "this node was about to lead without a quorum of votes: term=" + term;
             IllegalStateException failure = new IllegalStateException(what);
-            listener.onFailed(what, failure);
+            LOG.warn("{}, stepping down", what);
+            adapter.stepDown(division, term + 1, Runnable::run);
+            if (division.getInfo().isLeader()) {
+                listener.onFailed(what + "; restart it, its data is intact", failure);
+            }
             throw failure;
         }
     }

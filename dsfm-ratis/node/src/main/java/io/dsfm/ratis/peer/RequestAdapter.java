@@ -83,7 +83,8 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         this.linkUps = linkUps;
         this.durableReplies = new DurableReplies(timer);
         this.replies = new ReplyBatcher(wiring.network()::replyTogether);
-        this.snapshotReceiver = new SnapshotReceiver(this::installChunk, wiring.snapshots());
+        this.snapshotReceiver =
+                new SnapshotReceiver(chunk -> installChunk(chunk, wiring.snapshots()), wiring.snapshots());
     }
 
     @Override
@@ -293,10 +294,11 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         }
     }
 
-    private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk) throws IOException {
+    private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk, SnapshotListener events)
+            throws IOException {
         logLock.lock();
         try {
-            return DivisionLock.install(server, division(chunk.getServerRequest()), chunk);
+            return DivisionLock.install(server, division(chunk.getServerRequest()), chunk, events);
         } finally {
             logLock.unlock();
         }
@@ -344,6 +346,10 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
      * this fails, the member's next reply triggers it again.
      */
     void stepDown(RaftServer.Division leader, long term) {
+        stepDown(leader, term, votes);
+    }
+
+    void stepDown(RaftServer.Division leader, long term, Executor executor) {
         RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
                 .setServerRequest(RaftRpcRequestProto.newBuilder()
                         .setRequestorId(leader.getId().toByteString())
@@ -355,7 +361,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 .build();
         try {
             CompletableFuture<byte[]> unused = call(
-                    votes,
+                    executor,
                     () -> leader.getInfo().getCurrentTerm() < term
                             ? server.requestVote(request)
                             : RequestVoteReplyProto.getDefaultInstance());

@@ -30,6 +30,9 @@ public interface SnapshotListener {
      */
     void onChunksReceived() throws IOException;
 
+    /** An incoming snapshot with this last entry has replaced the log. No vote is decided until this call returns. */
+    default void onLogReplaced(long term, long index) {}
+
     /** An incoming snapshot has been installed. */
     void onReceived(String from);
 

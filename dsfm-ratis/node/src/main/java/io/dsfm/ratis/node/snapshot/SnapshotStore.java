@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * <p>Threading: one thread at a time calls {@link #writeTemporary}, {@link #seal} and {@link #publish}; any thread
  * may call {@link #getLatestSnapshot}.
  *
- * <p>Invariants: {@code latest} was verified or written by this process, except between {@link #assumeNewest} and
- * {@link #findNewest}. No newer snapshot is used.
+ * <p>Invariants: {@code latest} was verified or written by this process, except from {@link #assumeNewest} or
+ * {@link #assumeInstalled} until {@link #findNewest}. No newer snapshot is used.
  */
 public final class SnapshotStore implements StateMachineStorage {
 
@@ -141,8 +141,10 @@ public final class SnapshotStore implements StateMachineStorage {
         for (Stored stored : list()) {
             try {
                 SnapshotFile.verify(stored.file());
-                latest =
-                        info(stored, MD5FileUtil.computeMd5ForFile(stored.file().toFile()));
+                MD5Hash md5 = MD5FileUtil.computeMd5ForFile(stored.file().toFile());
+                synchronized (this) {
+                    latest = info(stored, md5);
+                }
                 return stored;
             } catch (FileSystemException | ClosedByInterruptException e) {
                 throw e; // a file that cannot be opened, or whose reader is interrupted, is not necessarily damaged
@@ -241,9 +243,10 @@ public final class SnapshotStore implements StateMachineStorage {
             throw e;
         }
         DurableFile.force(directory());
-        SingleFileSnapshotInfo previous = latest;
-        if (previous == null || previous.getIndex() <= stored.index()) {
-            latest = info(stored, md5);
+        synchronized (this) {
+            if (latestIndex() <= stored.index()) {
+                latest = info(stored, md5);
+            }
         }
         return stored;
     }
@@ -302,9 +305,18 @@ public final class SnapshotStore implements StateMachineStorage {
         }
     }
 
+    /**
+     * Makes a snapshot that has replaced the log the latest, ahead of {@link #onInstalled}. Ratis takes the end of an
+     * empty log from the latest snapshot, and would otherwise vote as if the node had lost its entries.
+     */
+    synchronized void assumeInstalled(EntryId entry) {
+        if (latestIndex() < entry.index()) {
+            latest = info(new Stored(fileOf(entry), entry.term(), entry.index()), null);
+        }
+    }
+
     /** Verifies and fsyncs a snapshot that Ratis has installed, and makes it the latest. */
     public Stored onInstalled() throws IOException {
-        latest = null;
         Stored installed = findNewest();
         if (installed == null) {
             throw new IOException("no snapshot found after installation: directory=" + directory);

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.peer.SnapshotListener;
 import java.io.IOException;
 import java.util.Map;
@@ -117,6 +118,11 @@ public final class SnapshotTransfers implements SnapshotListener {
     @Override
     public void onChunksReceived() throws IOException {
         store.forceTransfers();
+    }
+
+    @Override
+    public void onLogReplaced(long term, long index) {
+        store.assumeInstalled(new EntryId(term, index));
     }
 
     @Override
