@@ -51,6 +51,7 @@ final class AppenderFixture implements AutoCloseable {
     /** What happens while a request is built, after its number was taken. */
     Runnable whileBuilding = () -> {};
 
+    boolean isLeader = true;
     boolean isConnected = true;
     /** The leader's newest. */
     @Nullable
@@ -147,7 +148,7 @@ final class AppenderFixture implements AutoCloseable {
     private RaftServer.Division division(RaftServer server) {
         DivisionInfo info = Stub.of(
                 DivisionInfo.class,
-                Map.of("isAlive", args -> true, "isLeader", args -> true, "getCurrentTerm", args -> TERM));
+                Map.of("isAlive", args -> true, "isLeader", args -> isLeader, "getCurrentTerm", args -> TERM));
         DivisionProperties properties =
                 Stub.of(DivisionProperties.class, Map.of("minRpcTimeoutMs", args -> LONG_MILLIS));
         StateMachine machine = Stub.of(StateMachine.class, Map.of("getLatestSnapshot", args -> snapshot));

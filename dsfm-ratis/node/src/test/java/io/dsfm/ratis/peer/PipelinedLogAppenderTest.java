@@ -45,6 +45,22 @@ final class PipelinedLogAppenderTest {
         assertThat(leader.indexes(1)).containsExactly(1L, 2L);
     }
 
+    /** The commit index would then be the next leader's, and would commit entries that it has overwritten. */
+    @Test
+    void aRequestIsDroppedIfTheLeaderStepsDownWhileItIsBuilt() {
+        leader.log(1);
+        leader.appender.notifyLogAppender();
+        leader.log(2);
+        leader.whileBuilding = () -> {
+            leader.isLeader = false;
+            leader.commitIndex = 1;
+        };
+
+        leader.appender.notifyLogAppender();
+
+        assertThat(leader.sent).hasSize(1);
+    }
+
     /** Results may wait for a follower's memory only, and it answers once its disk has the entries. */
     @Test
     void entriesAreSentWhileTheFollowersDiskStandsStill() {
