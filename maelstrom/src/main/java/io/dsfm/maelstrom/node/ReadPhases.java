@@ -30,7 +30,9 @@ final class ReadPhases implements RequestHandler.Group, AutoCloseable {
     private static final long CYCLE_MILLIS = 600;
     private static final long WRITING_MILLIS = 200;
     private static final long PROBE_PAUSE_MILLIS = 50;
-    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
+    private static final Duration WRITE_PROBE_TIMEOUT = Duration.ofMillis(300);
+    /** Long enough that a busy peer is rarely mistaken for a silent one. */
+    private static final Duration SILENCE = Duration.ofSeconds(1);
 
     private final RequestHandler.Group group;
     private final PeerRpc rpc;
@@ -48,7 +50,7 @@ final class ReadPhases implements RequestHandler.Group, AutoCloseable {
     }
 
     private void watch(String peer) {
-        var unused = probe(peer)
+        var unused = probe(peer, SILENCE)
                 .thenAccept(hasAnswered -> onLink.accept(peer, !hasAnswered))
                 .thenRunAsync(
                         () -> {
@@ -59,8 +61,8 @@ final class ReadPhases implements RequestHandler.Group, AutoCloseable {
                         CompletableFuture.delayedExecutor(PROBE_PAUSE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
-    private CompletableFuture<Boolean> probe(String peer) {
-        return rpc.ask(peer, METHOD, new byte[0], PROBE_TIMEOUT).handle((answer, failure) -> failure == null);
+    private CompletableFuture<Boolean> probe(String peer, Duration timeout) {
+        return rpc.ask(peer, METHOD, new byte[0], timeout).handle((answer, failure) -> failure == null);
     }
 
     @Override
@@ -80,7 +82,7 @@ final class ReadPhases implements RequestHandler.Group, AutoCloseable {
         AtomicInteger missing = new AtomicInteger((peers.size() + 1) / 2);
         CompletableFuture<Boolean> reached = new CompletableFuture<>();
         CompletableFuture<?>[] probes = peers.stream()
-                .map(peer -> probe(peer).thenAccept(hasAnswered -> {
+                .map(peer -> probe(peer, WRITE_PROBE_TIMEOUT).thenAccept(hasAnswered -> {
                     if (hasAnswered && missing.decrementAndGet() == 0) {
                         reached.complete(true);
                     }

@@ -173,7 +173,11 @@ class GroupTest {
 
     @Test
     void closedLinksStartAnElectionBeforeTheTimeout() throws Exception {
-        startWithImpatientN1();
+        start("n1");
+        environment.put("DSFM_ELECTION_MIN_MS", "60000");
+        start("n2", "n3");
+        awaitLeader(List.of("n1"));
+        eventually(() -> ALL.stream().allMatch(id -> term(id) == term("n1")));
         long term = term("n2");
         isolate("n1");
         others("n1").forEach(id -> nodes.get(id).closeLinks(List.of("n1")));
@@ -182,35 +186,34 @@ class GroupTest {
     }
 
     @Test
-    void withReadPhasesASilentLeaderIsChallengedAtOnceAndGetsNoWrites() throws Exception {
+    void withReadPhasesAnIsolatedLeaderGetsOnlyReadsAndAnswersNoneStale() throws Exception {
         environment.put("DSFM_READ_PHASES", "true");
-        startWithImpatientN1();
-        String write = "{'type':'write','key':1,'value':2}";
-        eventually(() -> attempt("n1", write).path("type").asText().equals("write_ok"));
-        eventually(() -> attempt("n1", write).path("text").asText().contains("only reads"));
+        environment.put("DSFM_ELECTION_MIN_MS", "3000");
+        start("n1", "n2", "n3");
         String old = awaitLeader(ALL);
-        long term = term(old);
+        writeUntil(old, 1, "write_ok");
+        writeUntil(old, 1, "only reads");
+        for (int i = 0; i < 20; i++) {
+            assertThat(read(old, 1)).isEqualTo(1);
+        }
         isolate(old);
+        writeUntil(others(old).get(0), 2, "write_ok");
 
-        eventually(() -> {
-            ObjectNode reply = attempt(old, write);
-            assertThat(reply.path("code").asInt()).as("%s", reply).isEqualTo(11);
-            return reply.path("text").asText().contains("minority");
-        });
-        eventually(() -> term(others(old).get(0)) > term);
+        CompletableFuture<ObjectNode> cutOff = begin(old, "{'type':'read','key':1}");
+        writeUntil(old, 3, "minority");
+        network.heal();
+        ObjectNode reply = cutOff.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        assertThat(reply.path("value").asInt(2)).as("%s", reply).isEqualTo(2);
+    }
+
+    private void writeUntil(String node, int value, String expected) throws TimeoutException {
+        eventually(() -> attempt(node, "{'type':'write','key':1,'value':" + value + "}")
+                .toString()
+                .contains(expected));
     }
 
     private long term(String id) {
         return nodes.get(id).admin().status().join().getTerm();
-    }
-
-    /** Starts a group that n1 leads, and in which no other node's election timeout expires during a test. */
-    private void startWithImpatientN1() throws Exception {
-        start("n1");
-        environment.put("DSFM_ELECTION_MIN_MS", "60000");
-        start("n2", "n3");
-        awaitLeader(List.of("n1"));
-        eventually(() -> ALL.stream().allMatch(id -> term(id) == term("n1")));
     }
 
     @ParameterizedTest
