@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.disk.DeferredDeletion;
 import io.dsfm.ratis.node.log.LogData;
 import io.dsfm.ratis.node.log.LogWorkerThread;
 import io.dsfm.ratis.node.log.RatisMembers;
@@ -18,6 +19,7 @@ import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -77,6 +79,9 @@ final class GroupStateMachine extends BaseStateMachine {
     /** Whether an entry has been applied or a snapshot restored since startup. */
     private boolean hasApplied;
 
+    /** The snapshots that an installation replaces. Ratis deletes them under the lock that votes and heartbeats need. */
+    private volatile DeferredDeletion replaced = DeferredDeletion.of(List.of());
+
     private final DataApi data;
 
     GroupStateMachine(
@@ -113,7 +118,7 @@ final class GroupStateMachine extends BaseStateMachine {
             store.init(storage);
             execution.start(events);
             SnapshotStore.Stored newest =
-                    startup.prepare(storage.getStorageDir().getCurrentDir().toPath());
+                    startup.prepare(storage.getStorageDir().getCurrentDir().toPath(), server.getProperties());
             if (newest != null) {
                 continueAfter(newest);
             }
@@ -125,6 +130,8 @@ final class GroupStateMachine extends BaseStateMachine {
     public void pause() {
         try {
             store.forceTransfers();
+            replaced.close();
+            replaced = DeferredDeletion.of(store.files());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot store the received snapshot: " + e.getMessage(), e);
         }
@@ -140,6 +147,7 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         getLifeCycle().startAndTransition(() -> {
+            replaced.close();
             startup.awaitSuperseded();
             SnapshotStore.Stored installed = store.onInstalled();
             requireSameLog(installed);

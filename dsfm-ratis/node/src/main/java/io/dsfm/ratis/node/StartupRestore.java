@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.node.log.InterruptedPurge;
+import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.snapshot.SnapshotStore.Stored;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.conf.RaftProperties;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,10 +23,9 @@ import org.slf4j.LoggerFactory;
  * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
  * older snapshot and replay the log from there. Ratis need not know, because those entries are committed.
  *
- * <p>The state is restored before joining in three cases:
+ * <p>The state is restored before joining in two cases:
  *
  * <ul>
- *   <li>The node is the only voter. It would elect itself, since no other node could reject it.
  *   <li>The snapshot's header or length is wrong.
  *   <li>Log segments must be deleted, which only a verified snapshot justifies.
  * </ul>
@@ -55,14 +56,18 @@ final class StartupRestore {
      * Positions execution at the newest snapshot.
      *
      * @param segments Ratis's log directory, which Ratis has not opened yet
+     * @param properties those of the starting server
      * @return the snapshot after which the log continues, or null if there is none
      */
     @Nullable
-    Stored prepare(Path segments) throws IOException {
-        Stored assumed = isAlone ? null : store.assumeNewest();
+    Stored prepare(Path segments, RaftProperties properties) throws IOException {
+        Stored assumed = store.assumeNewest();
         if (assumed != null && !InterruptedPurge.isPending(segments, assumed.entry())) {
             execution.deferRestore(assumed.entry());
             deferred = assumed;
+            if (isAlone) { // it would elect itself, since no other node could reject it
+                RatisSettings.deferFirstElection(properties);
+            }
             return assumed;
         }
         Stored newest = store.findNewest();

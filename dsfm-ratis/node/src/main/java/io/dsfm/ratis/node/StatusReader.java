@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.InstanceScore;
 import io.dsfm.ratis.node.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.StatusDigest;
 import io.dsfm.ratis.node.join.JoinCoordinator;
@@ -206,7 +207,7 @@ final class StatusReader {
     }
 
     private CompletableFuture<InstanceStatus.Builder> ask(Instance instance) {
-        if (execution.isRestoring()) {
+        if (execution.isLoading()) {
             return CompletableFuture.completedFuture(describe(instance));
         }
         return digests.get(instance.ordinal())
@@ -220,13 +221,14 @@ final class StatusReader {
     }
 
     private InstanceStatus.Builder describe(Instance instance) {
+        InstanceState state = execution.isLoading() ? InstanceState.RESTORING : instance.state();
         return InstanceStatus.newBuilder()
                 .setOrdinal(instance.ordinal())
                 .setVariant(instance.provider().variant())
                 .setName(instance.profile().label())
                 .setSpecificationVersion(instance.provider().specificationVersion())
                 .setProcessId(instance.processId())
-                .setState(instance.state().name().toLowerCase(Locale.ROOT))
+                .setState(state.name().toLowerCase(Locale.ROOT))
                 .setAppliedIndex(instance.progress().index())
                 .setSequence(instance.progress().sequence())
                 .setBehindInputs(execution.behind(instance))

@@ -5,7 +5,7 @@ import java.util.Deque;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * The flow control window for one follower: tracks requests in flight and limits their number and size.
+ * The flow control window for one follower: tracks requests in flight and limits their entries and bytes.
  *
  * <p>A failure or a log inconsistency starts a new epoch, in which all unanswered requests count as lost. Late replies
  * from an earlier epoch still confirm entries, but no longer affect the window.
@@ -15,8 +15,9 @@ import org.apache.ratis.util.Timestamp;
 final class FollowerWindow {
 
     /**
-     * The limit on requests with entries in flight. It is high because a follower replies only after its fsync, and
-     * entries must keep reaching its memory while its disk stalls.
+     * The limit on entries in flight. It is high because a follower replies only after its fsync, and entries must keep
+     * reaching its memory while its disk stalls. It is below {@link PeerRpcType#UNFLUSHED_ENTRIES_MAX}, at which the
+     * follower's Ratis would wait for the disk while holding the locks that votes, heartbeats and the status need.
      */
     static final int IN_FLIGHT_MAX = 8_192;
 
@@ -30,6 +31,7 @@ final class FollowerWindow {
     /** The size of {@code unanswered}, published for other threads. */
     private volatile int inFlight;
 
+    private int inFlightEntries;
     private long inFlightBytes;
     private boolean isFirstAnswered;
 
@@ -48,14 +50,14 @@ final class FollowerWindow {
 
     /** Allows only one probing request until the follower has confirmed where its log ends. */
     boolean hasRoom() {
-        return inFlight < (isFirstAnswered ? IN_FLIGHT_MAX : 1) && inFlightBytes < IN_FLIGHT_BYTES_MAX;
+        return inFlightEntries < (isFirstAnswered ? IN_FLIGHT_MAX : 1) && inFlightBytes < IN_FLIGHT_BYTES_MAX;
     }
 
     Sent onSending(long firstIndex, int entries, int sizeBytes, long round) {
         Sent sent = new Sent(epoch, firstIndex, entries, sizeBytes, round, Timestamp.currentTime(), System.nanoTime());
         if (entries > 0) {
             unanswered.add(sent);
-            setInFlightBytes(inFlightBytes + sizeBytes);
+            setInFlight(inFlightEntries + entries, inFlightBytes + sizeBytes);
         }
         return sent;
     }
@@ -74,7 +76,7 @@ final class FollowerWindow {
     void onAnswered(Sent sent) {
         if (isCurrent(sent) && sent.entries() > 0) {
             unanswered.remove(sent);
-            setInFlightBytes(inFlightBytes - sent.sizeBytes());
+            setInFlight(inFlightEntries - sent.entries(), inFlightBytes - sent.sizeBytes());
         }
     }
 
@@ -88,12 +90,13 @@ final class FollowerWindow {
     void startEpoch() {
         epoch++;
         unanswered.clear();
-        setInFlightBytes(0);
+        setInFlight(0, 0);
         isFirstAnswered = false;
     }
 
-    private void setInFlightBytes(long bytes) {
+    private void setInFlight(int entries, long bytes) {
         inFlight = unanswered.size();
+        inFlightEntries = entries;
         inFlightBytes = bytes;
     }
 }

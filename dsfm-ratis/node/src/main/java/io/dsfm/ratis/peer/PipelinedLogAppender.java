@@ -47,8 +47,11 @@ import org.slf4j.event.Level;
 final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.Follower, ReadQuorum.Follower {
 
     private static final Logger LOG = LoggerFactory.getLogger(PipelinedLogAppender.class);
-    /** The limit on the entries in one request. A larger entry is sent alone. */
+    /** The limit on the size of a request's entries. A larger entry is sent alone. */
     private static final long REQUEST_BYTES_MAX = 4L << 20;
+
+    /** A follower appends a request under its locks, so its votes and its status wait for this many entries at most. */
+    static final int REQUEST_ENTRIES_MAX = 256;
 
     /** The backoff after a failed request, and the polling interval while the follower is unreachable. */
     static final long RETRY_MILLIS = 20;
@@ -415,7 +418,8 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             return null; // the previous entry was purged, so the follower needs a snapshot
         }
         RaftLog log = getRaftLog();
-        List<LogEntryProto> entries = EntryBatch.take(log::get, firstIndex, log.getNextIndex(), REQUEST_BYTES_MAX);
+        long nextIndex = Math.min(log.getNextIndex(), firstIndex + REQUEST_ENTRIES_MAX);
+        List<LogEntryProto> entries = EntryBatch.take(log::get, firstIndex, nextIndex, REQUEST_BYTES_MAX);
         if (entries.isEmpty()) {
             return null;
         }

@@ -76,6 +76,24 @@ final class PipelinedLogAppenderTest {
         assertThat(leader.sent).hasSize(2_000);
     }
 
+    /** The follower appends each request under its locks, and would wait there for its disk if it got too many. */
+    @Test
+    void aBacklogIsSentInShortRequestsAndNoFasterThanTheFollowerStoresIt() throws IOException {
+        leader.log(1);
+        leader.appender.notifyLogAppender();
+        leader.confirm(0);
+
+        for (int entries = 101; entries < 3 * FollowerWindow.IN_FLIGHT_MAX; entries += 100) {
+            leader.log(entries);
+            leader.appender.notifyLogAppender();
+        }
+        long nextIndex = leader.appender.getFollower().getNextIndex();
+        assertThat(nextIndex).isBetween((long) FollowerWindow.IN_FLIGHT_MAX, FollowerWindow.IN_FLIGHT_MAX + 101L);
+
+        assertThat(leader.appender.newAppendEntriesRequest(0, false).getEntriesCount())
+                .isEqualTo(PipelinedLogAppender.REQUEST_ENTRIES_MAX);
+    }
+
     /** The log may begin with a version of the application that the follower does not have. */
     @Test
     void aFollowerThatHasNothingGetsTheSnapshotBeforeAnyEntry() {

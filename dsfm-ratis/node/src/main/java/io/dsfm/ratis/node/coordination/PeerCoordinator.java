@@ -128,6 +128,9 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     /** The group id that clients have been told. */
     private long announcedIdentity;
 
+    /** Whether this node is the only voter, and has yet to start its first election. */
+    private boolean isElectionDeferred;
+
     private int leaderlessTicks;
     private volatile long leaderlessMillis;
 
@@ -274,6 +277,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     /** Called once Ratis has started and may campaign. */
     public void onLogOpen() {
         membership.onLogOpen();
+        isElectionDeferred = join.isAlone() && !canLeadAlone();
     }
 
     /** Starts ticking. {@code housekeeping} runs on every slow tick. */
@@ -495,7 +499,8 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
                 membership.follow(); // enables or disables elections, before any entry can change the members
                 appendGate.open();
             }
-            if (hasJoined && join.isAlone()) {
+            if (isElectionDeferred && canLeadAlone() && log.isStarted()) {
+                isElectionDeferred = false;
                 log.startFirstElection();
             }
             join.onProgress();
@@ -505,6 +510,10 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         } catch (IOException | UncheckedIOException e) {
             fatal.onFatal("this node cannot join its group: " + e.getMessage(), e);
         }
+    }
+
+    private boolean canLeadAlone() {
+        return join.isParticipating() && !execution.isRestoring();
     }
 
     /** Sends a poll, which the leader answers with {@link Kind#REMOVED} if this node is no longer a member. */

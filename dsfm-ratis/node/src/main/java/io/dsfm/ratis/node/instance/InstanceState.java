@@ -27,6 +27,9 @@ public enum InstanceState {
     REBUILDING,
     /** It has caught up and queues outcomes again, but the release thread has not yet accepted it. */
     OFFERED,
-    /** The node has just started, and the instance has yet to restore the node's snapshot. */
+    /**
+     * The node has just started, and the instance has yet to restore the node's snapshot. The status also shows this
+     * state while the instance restores a snapshot from the leader.
+     */
     RESTORING
 }

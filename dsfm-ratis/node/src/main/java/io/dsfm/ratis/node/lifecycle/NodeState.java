@@ -9,7 +9,7 @@ import java.util.Set;
  * <pre>
  * from          to            when
  * STARTING      JOINING       the data directory is empty or incomplete
- *               RESTORING     the node has a snapshot, and is not the only voter
+ *               RESTORING     the node has a snapshot
  *               RECOVERING    the last shutdown was unclean, and the release level is covered or local
  *               FOLLOWER, LEARNER, OBSERVER    otherwise, according to the membership
  * JOINING       RECOVERING    the node rejoins or is added to an existing group

@@ -71,6 +71,7 @@ public final class Execution implements InstanceListener {
     private Listener listener;
 
     private volatile boolean isRestoring;
+    private volatile boolean isLoading;
 
     /** Receives progress events, on any thread. */
     public interface Listener {
@@ -227,7 +228,13 @@ public final class Execution implements InstanceListener {
         return isRestoring;
     }
 
+    /** Whether the instances are paused to load a snapshot, either at startup or from the leader. */
+    public boolean isLoading() {
+        return isLoading;
+    }
+
     private void pauseAt(EntryId id) throws IOException {
+        isLoading = true;
         instances.forEach(Instance::pause);
         try {
             // Before the feed's commit index moves: it is unknown whether the pending outcomes are committed.
@@ -275,6 +282,7 @@ public final class Execution implements InstanceListener {
                 }
             }
             isRestoring = false;
+            isLoading = false;
             instances.forEach(Instance::resume);
             return first;
         } catch (ExecutionException e) {

@@ -408,6 +408,11 @@ public final class SnapshotStore implements StateMachineStorage {
         return found;
     }
 
+    /** Lists the files of the published snapshots. */
+    public List<Path> files() throws IOException {
+        return list().stream().map(Stored::file).toList();
+    }
+
     private List<Stored> list() throws IOException {
         return list(directory());
     }
