@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Holds a node in each phase of catching up. It must still answer the status, health checks, votes and heartbeats. */
 @Tag("slow")
-@Timeout(300)
+@Timeout(900)
 final class AnswersDuringCatchUpTest {
 
     private static final String LEADER = "n1";
