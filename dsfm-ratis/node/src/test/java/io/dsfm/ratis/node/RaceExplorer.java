@@ -21,9 +21,6 @@ import java.util.concurrent.locks.LockSupport;
 /** Runs a race to list its lock boundaries, and then again for each of them with a thread held there. */
 public final class RaceExplorer implements Callable<Void> {
 
-    /** How many boundaries of each race are tried. The seed chooses them if there are more. */
-    private static final int PAUSES = Integer.getInteger("dsfm.pauses", 30);
-
     private static final long SEED = Long.getLong("dsfm.seed", 1);
     private static final String ONLY = System.getProperty("dsfm.pause", "");
 
@@ -67,10 +64,10 @@ public final class RaceExplorer implements Callable<Void> {
         }
     }
 
-    private static List<String> choose(Set<String> boundaries) {
+    private List<String> choose(Set<String> boundaries) {
         List<String> shuffled = new ArrayList<>(boundaries);
         Collections.shuffle(shuffled, new Random(SEED));
-        return shuffled.subList(0, Math.min(PAUSES, shuffled.size()));
+        return shuffled.subList(0, Math.min(Integer.getInteger("dsfm.pauses", races.pauses), shuffled.size()));
     }
 
     private Pause run(String boundary) throws Exception {

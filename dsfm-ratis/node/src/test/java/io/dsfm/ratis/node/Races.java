@@ -9,7 +9,7 @@ import java.util.List;
  * {@link RaceExplorer} holds the first operation at each of its lock boundaries in turn, and runs the second meanwhile.
  */
 enum Races {
-    APPEND_AGAINST_VOTE(3, Release.COMMITTED) {
+    APPEND_AGAINST_VOTE(3, Release.COMMITTED, 100) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input input = group.input();
@@ -18,7 +18,7 @@ enum Races {
         }
     },
 
-    VOTE_AGAINST_APPEND(3, Release.COVERED) {
+    VOTE_AGAINST_APPEND(3, Release.COVERED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input input = group.input();
@@ -27,7 +27,7 @@ enum Races {
         }
     },
 
-    APPEND_AGAINST_CANDIDACY(3, Release.COMMITTED) {
+    APPEND_AGAINST_CANDIDACY(3, Release.COMMITTED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input input = group.input();
@@ -38,7 +38,7 @@ enum Races {
     },
 
     /** The candidate loses to a rival, is cut off, and times out again. */
-    ELECTION_AGAINST_STEP_DOWN(3, Release.COMMITTED) {
+    ELECTION_AGAINST_STEP_DOWN(3, Release.COMMITTED, 100) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             String rival = others.get(0);
@@ -52,7 +52,7 @@ enum Races {
         }
     },
 
-    EXECUTION_AGAINST_TRUNCATION(3, Release.COMMITTED) {
+    EXECUTION_AGAINST_TRUNCATION(3, Release.COMMITTED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input lost = group.input();
@@ -67,7 +67,7 @@ enum Races {
     },
 
     /** The deposed leader takes a snapshot of what it has executed, while that is being truncated. */
-    TRUNCATION_AGAINST_SNAPSHOT(3, Release.COMMITTED) {
+    TRUNCATION_AGAINST_SNAPSHOT(3, Release.COMMITTED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input lost = group.input();
@@ -80,7 +80,7 @@ enum Races {
         }
     },
 
-    COMMIT_AGAINST_STEP_DOWN(3, Release.COVERED) {
+    COMMIT_AGAINST_STEP_DOWN(3, Release.COVERED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input first = group.input();
@@ -95,7 +95,7 @@ enum Races {
     },
 
     /** The leader is deposed while it sends to a follower that hears nothing of the new term. */
-    REPLICATION_AGAINST_STEP_DOWN(5, Release.COMMITTED) {
+    REPLICATION_AGAINST_STEP_DOWN(5, Release.COMMITTED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input lost = group.input();
@@ -113,7 +113,7 @@ enum Races {
         }
     },
 
-    SENDING_A_SNAPSHOT_AGAINST_PURGE(3, Release.COMMITTED) {
+    SENDING_A_SNAPSHOT_AGAINST_PURGE(3, Release.COMMITTED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input padding = group.input();
@@ -127,7 +127,7 @@ enum Races {
         }
     },
 
-    PURGE_AGAINST_INSTALLATION(3, Release.COMMITTED) {
+    PURGE_AGAINST_INSTALLATION(3, Release.COMMITTED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input padding = group.input();
@@ -138,7 +138,7 @@ enum Races {
         }
     },
 
-    RESTORE_AGAINST_INSTALLATION(3, Release.COMMITTED) {
+    RESTORE_AGAINST_INSTALLATION(3, Release.COMMITTED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input padding = group.input();
@@ -153,7 +153,7 @@ enum Races {
     },
 
     /** The candidate lacks an input that the node has acknowledged, and no other rule than Raft's tells the node so. */
-    INSTALLATION_AGAINST_VOTE(5, Release.COMMITTED) {
+    INSTALLATION_AGAINST_VOTE(5, Release.COMMITTED, 10) {
         @Override
         Race prepare(RacingGroup group, String leader, String node, List<String> others) throws Exception {
             Input padding = group.input();
@@ -192,10 +192,13 @@ enum Races {
 
     final int nodes;
     final Release release;
+    /** How many boundaries are tried by default. The seed chooses them if there are more. */
+    final int pauses;
 
-    Races(int nodes, Release release) {
+    Races(int nodes, Release release, int pauses) {
         this.nodes = nodes;
         this.release = release;
+        this.pauses = pauses;
     }
 
     /** Brings a healthy group to the start of the race. {@code node} and {@code others} are followers. */

@@ -50,6 +50,7 @@ final class PipelinedLogAppenderTest {
     void aRequestIsDroppedIfTheLeaderStepsDownWhileItIsBuilt() {
         leader.log(1);
         leader.appender.notifyLogAppender();
+        leader.confirm(0);
         leader.log(2);
         leader.whileBuilding = () -> {
             leader.isLeader = false;
@@ -58,6 +59,7 @@ final class PipelinedLogAppenderTest {
 
         leader.appender.notifyLogAppender();
 
+        assertThat(leader.isLeader).isFalse();
         assertThat(leader.sent).hasSize(1);
     }
 
