@@ -34,7 +34,10 @@ public record Outage(Duration length, String after) {
         String lastFault = "";
         boolean lacksQuorum = false;
         long sinceNanos = -1;
-        for (HistoryEvent event : history) {
+        List<HistoryEvent> afterStartup = history.stream()
+                .dropWhile(event -> event.type() != HistoryEvent.Type.OK)
+                .toList();
+        for (HistoryEvent event : afterStartup) {
             boolean isFault = event.process() == HistoryEvent.NEMESIS;
             boolean losesQuorum = event.function().equals(Nemesis.NO_QUORUM);
             if (isFault && !NOT_FAULTS.contains(event.function())) {

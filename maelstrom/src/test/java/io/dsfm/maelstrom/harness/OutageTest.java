@@ -46,6 +46,7 @@ final class OutageTest {
     void startsWithTheFirstSuccess() {
         fault(1, "kill", "[n0]");
         fault(2, "restart", "[n0]");
+        ok(20);
         assertThat(Outage.longest(history)).isEqualTo(Outage.NONE);
     }
 
