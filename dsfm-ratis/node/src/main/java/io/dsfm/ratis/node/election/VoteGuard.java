@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.VoteRule;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.log.RatisLog;
+import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.node.log.StoredVote;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.recovery.RecoveryState;
@@ -79,7 +80,8 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
 
     /** Whether this node knows of no reason why it could not be elected. */
     public boolean isFitToLead() {
-        return members.willVote(self) && candidacyIndex() >= 0;
+        // The members follow the log only on the next tick, and a fast failover may come sooner.
+        return members.willVote(self) && RatisMembers.of(log).votersNext().contains(self) && candidacyIndex() >= 0;
     }
 
     /** Returns the applied index that this node would report as a candidate. */
