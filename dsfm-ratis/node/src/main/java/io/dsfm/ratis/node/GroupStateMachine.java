@@ -79,6 +79,8 @@ final class GroupStateMachine extends BaseStateMachine {
     /** Whether an entry has been applied or a snapshot restored since startup. */
     private boolean hasApplied;
 
+    private boolean isAbandoned;
+
     /** The snapshots that an installation replaces. Ratis deletes them under the lock that votes and heartbeats need. */
     private volatile DeferredDeletion replaced = DeferredDeletion.of(List.of());
 
@@ -146,6 +148,25 @@ final class GroupStateMachine extends BaseStateMachine {
     /** Loads the snapshot that Ratis installed while this machine was paused. */
     @Override
     public void reinitialize() throws IOException {
+        try {
+            loadInstalled();
+        } catch (IOException | RuntimeException e) {
+            if (!tryAbandon()) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Returns whether the division is closing, in which case a failure must not be thrown: Ratis's apply thread would
+     * spin for ever, and the shutdown would wait for it. The remaining entries are ignored instead.
+     */
+    private boolean tryAbandon() {
+        isAbandoned = getServer().join().getLifeCycleState().isClosingOrClosed();
+        return isAbandoned;
+    }
+
+    private void loadInstalled() throws IOException {
         getLifeCycle().startAndTransition(() -> {
             replaced.close();
             startup.awaitSuperseded();
@@ -222,6 +243,9 @@ final class GroupStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto entry = transaction.getLogEntry();
+        if (isAbandoned) {
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        }
         try {
             if (!hasApplied) {
                 hasApplied = true;
@@ -233,7 +257,9 @@ final class GroupStateMachine extends BaseStateMachine {
             snapshots.onCommitted(entry.getStateMachineLogEntry().getLogData().size());
         } catch (IOException | RuntimeException e) {
             fatal.onFatal("cannot execute a log entry: index=" + entry.getIndex() + ", " + e.getMessage(), e);
-            throw new IllegalStateException("stopping the node: index=" + entry.getIndex(), e);
+            if (!tryAbandon()) {
+                throw new IllegalStateException("stopping the node: index=" + entry.getIndex(), e);
+            }
         }
         return CompletableFuture.completedFuture(Message.EMPTY);
     }

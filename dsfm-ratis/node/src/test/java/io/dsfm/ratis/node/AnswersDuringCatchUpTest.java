@@ -121,6 +121,35 @@ final class AnswersDuringCatchUpTest {
 
     @Test
     void whileItRestoresTheLeadersSnapshot() throws Exception {
+        holdAtTheLeadersSnapshot();
+        submit(INPUTS, 1);
+
+        assertAnswersItsPeers();
+        assertRestoring(assertAnswersItsOperator(BEHIND));
+        assertCatchesUpTo(2 * INPUTS);
+    }
+
+    @Test
+    void aShutdownEndsAlthoughTheRestoreThenFails() throws Exception {
+        holdAtTheLeadersSnapshot();
+        CompletableFuture<Void> stopped = new CompletableFuture<>();
+        DsfmNode behind = group.forget(BEHIND);
+        Thread stopper = new Thread(() -> {
+            behind.close();
+            stopped.complete(null);
+        });
+        stopper.setDaemon(true);
+        stopper.start();
+        eventually("Ratis waits for the restore", () -> Thread.getAllStackTraces().values().stream()
+                .flatMap(Stream::of)
+                .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin")));
+
+        released.completeExceptionally(new IOException("injected"));
+
+        await(stopped);
+    }
+
+    private void holdAtTheLeadersSnapshot() throws Exception {
         start(three().with(new Snapshots(100_000, 64 << 20, 1, 64 << 10)));
         group.awaitCaughtUp();
         group.stop(BEHIND);
@@ -132,11 +161,6 @@ final class AnswersDuringCatchUpTest {
                 () -> group.node(LEADER).parts().log.division().getRaftLog().getStartIndex() > INPUTS / 2);
 
         launchHeldAt(BEHIND, Gate.RESTORE);
-        submit(INPUTS, 1);
-
-        assertAnswersItsPeers();
-        assertRestoring(assertAnswersItsOperator(BEHIND));
-        assertCatchesUpTo(2 * INPUTS);
     }
 
     @Test

@@ -383,6 +383,11 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
+    /** Leaves it to the caller to close the node. */
+    DsfmNode forget(String node) {
+        return nodes.remove(node);
+    }
+
     boolean isRunning(String node) {
         return nodes.containsKey(node);
     }
