@@ -216,7 +216,7 @@ final class Cluster implements AutoCloseable {
     /** Kills a node, and deletes its data. It does not count as killed. */
     void wipe(String node) throws IOException {
         kill(node);
-        killed.remove(node).join();
+        Operator.require("the shutdown of " + node, killed.remove(node));
         FileTree.delete(directory.resolve(node));
     }
 
@@ -224,7 +224,7 @@ final class Cluster implements AutoCloseable {
     void heal() {
         links().heal();
         for (String node : List.copyOf(killed.keySet())) {
-            killed.remove(node).join();
+            Operator.require("the shutdown of " + node, killed.remove(node));
             start(node);
         }
     }
@@ -244,7 +244,9 @@ final class Cluster implements AutoCloseable {
                 inBackground(one::close);
             }
         }
-        CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new)).join();
+        if (!Threads.await(Stage.BOUND, CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new)))) {
+            failures.add("a node does not shut down");
+        }
     }
 
     /** Has no stack trace, which would only clutter the log. */

@@ -4,7 +4,6 @@ import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.proto.Status;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,34 +66,34 @@ final class Trial {
                 test.release(),
                 test.fault() == Fault.KILL_SENDER_UNFLUSHED ? LONG_FLUSH_PAUSE : USUAL_FLUSH_PAUSE,
                 test.protocol() == Protocol.ACTIVATE);
-        Outcome outcome;
+        List<String> failures = new ArrayList<>();
+        Trial trial;
         try (Stage stage = new Stage(cluster, Stage.nodes(test.protocol().grows() ? 1 : test.voters()))) {
-            outcome = new Trial(test, stage).run(directory.getFileName());
+            trial = new Trial(test, stage);
+            try {
+                trial.run();
+            } catch (AssertionError | RuntimeException e) {
+                failures.add(e.getMessage() + " [" + directory.getFileName() + ": " + stage.operator.describe() + "]");
+            }
         }
+        failures.addAll(0, cluster.failures());
         try {
             FileTree.delete(directory);
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            failures.add("the nodes' files cannot be deleted: " + e);
         }
-        return outcome;
+        String failure = failures.isEmpty() ? null : String.join("; ", failures);
+        return new Outcome(test, trial.trap.passed(), trial.trap.sprung.isDone(), failure);
     }
 
-    private Outcome run(Path name) {
-        List<String> failures = new ArrayList<>();
+    private void run() {
         try {
             CompletableFuture<Runnable> prepared = inBackground(this::prepare);
             Threads.await(Stage.BOUND.multipliedBy(2), prepared); // it has several steps
-            Runnable protocol = Operator.require("the preparation", prepared);
-            CompletableFuture<?> done = interrupt(protocol);
-            recover(done);
-        } catch (AssertionError | RuntimeException e) {
-            failures.add(e.getMessage() + " [" + name + ": " + stage.operator.describe() + "]");
+            recover(interrupt(Operator.require("the preparation", prepared)));
         } finally {
             load.shutdownNow();
         }
-        failures.addAll(0, stage.cluster.failures());
-        return new Outcome(
-                test, trap.passed(), trap.sprung.isDone(), failures.isEmpty() ? null : String.join("; ", failures));
     }
 
     private Runnable prepare() throws Exception {
