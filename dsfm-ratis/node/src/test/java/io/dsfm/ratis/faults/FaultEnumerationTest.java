@@ -42,7 +42,20 @@ final class FaultEnumerationTest {
     /** Scheduling may let a run take another path, which misses its point. */
     private static final int ATTEMPTS = 3;
 
-    private static final List<String> REGRESSIONS = List.of();
+    private static final List<String> REGRESSIONS = List.of(
+            "promote-unseen/3/committed/idle/inputs/leader/subject/1/kill-sender",
+            "promote/1/committed/busy/joint/leader/subject/1/kill-receiver",
+            "promote/1/committed/idle/configuration/leader/subject/1/cut-both",
+            "promote/3/committed/busy/joint/leader/follower/2/kill-sender",
+            "promote/3/committed/idle/joint/leader/follower/2/kill-sender",
+            "rejoin-founder/2/committed/idle/snapshot-end/leader/subject/1/kill-sender",
+            "rejoin-newcomer/3/committed/idle/snapshot-end/leader/subject/1/cut-both",
+            "rejoin-newcomer/3/covered/idle/snapshot-end/leader/subject/1/kill-receiver",
+            "remove/2/committed/idle/joint/leader/subject/1/kill-sender",
+            "remove/2/covered/busy/joint/leader/subject/1/kill-sender-unflushed",
+            "remove/2/covered/idle/joint/leader/subject/1/kill-sender-unflushed",
+            "remove/4/committed/idle/joint/leader/follower/2/kill-sender",
+            "replace/1/committed/busy/joint/follower/subject/1/kill-sender");
 
     private final ExecutorService workers = Executors.newFixedThreadPool(NODES);
     private final Semaphore nodes = new Semaphore(NODES, true);

@@ -84,7 +84,7 @@ enum Protocol {
         }
     },
     /** One voter hears nothing of the promotion from this leader, and so does not know the new voter. */
-    PROMOTE_UNSEEN(3, 4, JOINT, CONFIGURATION) {
+    PROMOTE_UNSEEN(3, 4, JOINT, CONFIGURATION, INPUTS) {
         @Override
         Runnable prepare(Stage stage) throws Exception {
             Runnable promote = PROMOTE.prepare(stage);
@@ -92,6 +92,7 @@ enum Protocol {
             return () -> {
                 stage.cluster.links().cut(stage.leader, lagging, Cut.SILENT);
                 promote.run();
+                stage.write().join();
             };
         }
     },

@@ -140,9 +140,11 @@ final class AnswersDuringCatchUpTest {
         });
         stopper.setDaemon(true);
         stopper.start();
-        eventually("Ratis waits for the restore", () -> Thread.getAllStackTraces().values().stream()
-                .flatMap(Stream::of)
-                .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin")));
+        eventually(
+                "Ratis waits for the restore",
+                () -> Thread.getAllStackTraces().values().stream()
+                        .flatMap(Stream::of)
+                        .anyMatch(frame -> frame.getMethodName().equals("stopAndJoin")));
 
         released.completeExceptionally(new IOException("injected"));
 
