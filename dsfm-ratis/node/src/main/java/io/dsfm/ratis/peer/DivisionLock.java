@@ -72,12 +72,22 @@ final class DivisionLock {
         stepDownFor(server, division, chunk.getServerRequest(), chunk.getLeaderTerm());
         synchronized (division) {
             requireNoRoleChange(division, chunk.getLeaderTerm());
+            requireNoReload(division, chunk.getSnapshotChunk().getTermIndex().getIndex());
             InstallSnapshotReplyProto reply = server.installSnapshot(SnapshotMembers.screen(chunk, division));
             if (chunk.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
                 TermIndexProto last = chunk.getSnapshotChunk().getTermIndex();
                 listener.onLogReplaced(last.getTerm(), last.getIndex());
             }
             return reply;
+        }
+    }
+
+    /** Ratis would never load a snapshot that is installed while it loads an earlier one. The leader sends it again. */
+    private static void requireNoReload(RaftServer.Division division, long snapshotIndex) throws IOException {
+        boolean isNewer =
+                snapshotIndex > 0 && snapshotIndex > division.getRaftLog().getLastCommittedIndex();
+        if (isNewer && RatisState.isReloading(division)) {
+            throw new PeerException("this node is still loading an earlier snapshot");
         }
     }
 

@@ -161,6 +161,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     private void restartForMember(PipelinedLogAppender appender) {
         RaftServer.Division division = appender.getServer();
+        reads.onConfirmed(division); // the quorum is smaller if the follower was removed
         RaftPeerId follower = appender.getFollowerId();
         boolean isCurrent = appender.equals(appenders.get(follower.toString()));
         // Wait for link-up to restart a disconnected follower's appender. Otherwise Ratis would wait for that follower

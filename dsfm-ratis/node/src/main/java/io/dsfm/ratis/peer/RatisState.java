@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peer;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -25,8 +26,20 @@ public final class RatisState {
     private static final Method PERSIST = method("ServerState", "persistMetadata");
     private static final Method ADD_CONFIGURATION = method("ServerState", "setRaftConf", RaftConfiguration.class);
     private static final Method PAUSE = method("RoleInfo", "setLeaderElectionPause", boolean.class);
+    private static final Method UPDATER = method("ServerState", "getStateMachineUpdater");
+    private static final Field UPDATER_STATE = field(UPDATER.getReturnType(), "state");
 
     private RatisState() {}
+
+    /** Whether Ratis's apply thread has yet to finish loading a snapshot that was installed. */
+    static boolean isReloading(RaftServer.Division division) throws IOException {
+        try {
+            Object updater = call(UPDATER, call(STATE, division));
+            return UPDATER_STATE.get(updater).toString().equals("RELOAD");
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot read Ratis's field: " + UPDATER_STATE, e);
+        }
+    }
 
     /** The node's vote in its current term. */
     static @Nullable RaftPeerId votedFor(RaftServer.Division division) throws IOException {
@@ -66,6 +79,17 @@ public final class RatisState {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(
                     "unsupported version of Apache Ratis: missing=" + type + "." + name + ", accepted: 3.3.0", e);
+        }
+    }
+
+    private static Field field(Class<?> type, String name) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException(
+                    "unsupported version of Apache Ratis: missing=" + name + ", accepted: 3.3.0", e);
         }
     }
 

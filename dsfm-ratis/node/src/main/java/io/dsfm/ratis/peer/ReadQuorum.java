@@ -78,13 +78,20 @@ public final class ReadQuorum {
     void onConfirmed(RaftServer.Division division) {
         RaftConfiguration members = division.getRaftConf();
         List<Waiting> confirmed = new ArrayList<>();
+        List<Waiting> outdated = new ArrayList<>();
         synchronized (this) {
+            // Left by a leadership that was aborted as it began. They would block all later queries.
+            long term = division.getInfo().getCurrentTerm();
+            while (!waiting.isEmpty() && waiting.peek().term() < term) {
+                outdated.add(waiting.remove());
+            }
             while (!waiting.isEmpty()
                     && isConfirmed(waiting.peek(), members.getCurrentPeers(), division)
                     && isConfirmed(waiting.peek(), members.getPreviousPeers(), division)) {
                 confirmed.add(waiting.remove());
             }
         }
+        outdated.forEach(query -> query.confirmed().completeExceptionally(notLeader()));
         confirmed.forEach(query -> query.confirmed().complete(null));
     }
 
