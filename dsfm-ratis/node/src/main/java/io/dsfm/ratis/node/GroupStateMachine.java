@@ -162,7 +162,8 @@ final class GroupStateMachine extends BaseStateMachine {
      * spin for ever, and the shutdown would wait for it. The remaining entries are ignored instead.
      */
     private boolean tryAbandon() {
-        isAbandoned = getServer().join().getLifeCycleState().isClosingOrClosed();
+        RaftServer server = getServer().getNow(null);
+        isAbandoned = server != null && server.getLifeCycleState().isClosingOrClosed();
         return isAbandoned;
     }
 
