@@ -75,20 +75,19 @@
         <grpc.version>1.86.0</grpc.version>
         <guava.version>33.7.2-jre</guava.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <jackson.version>2.22.3</jackson.version>
+        <jackson.version>2.22.4</jackson.version>
         <jgrapht.version>1.5.2</jgrapht.version>
         <jctools.version>4.0.7</jctools.version>
         <jspecify.version>1.0.1</jspecify.version>
         <kafka.version>4.3.2</kafka.version>
-        <logback.version>1.5.38</logback.version>
+        <logback.version>1.6.8</logback.version>
         <metrics.version>4.2.40</metrics.version>
-        <!-- The native epoll jars of 4.2.19 and 4.2.20 are not available. -->
-        <netty.version>4.2.18.Final</netty.version>
+        <netty.version>4.2.21.Final</netty.version>
         <picocli.version>4.7.7</picocli.version>
         <h2.version>2.5.252</h2.version>
         <postgresql.version>42.7.15</postgresql.version>
         <prometheus.version>1.10.0</prometheus.version>
-        <gson.version>2.13.1</gson.version>
+        <gson.version>2.13.2</gson.version>
         <protobuf.version>4.36.2</protobuf.version>
         <ratis.version>3.3.0</ratis.version>
         <rocksdb.version>11.8.1</rocksdb.version>
