@@ -93,7 +93,7 @@ final class Dispatcher {
         context.onInput(input);
         rows.begin();
         try {
-            call(handler, handler.request().getParserForType().parseFrom(timer.message()));
+            call(handler, Canonical.parseStored(handler.request(), timer.message()));
             effects.requireRoomFor(0);
         } catch (Rejection rejection) {
             undo();

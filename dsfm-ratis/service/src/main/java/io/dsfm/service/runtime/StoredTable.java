@@ -2,7 +2,6 @@ package io.dsfm.service.runtime;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.Parser;
 import io.dsfm.service.Code;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Prefix;
@@ -28,17 +27,16 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     private final Access access;
     private final TableSlot slot;
     private final Keys<K> keys;
-    private final Parser<V> parser;
+    private final V prototype;
     private final TableType type;
 
-    @SuppressWarnings("unchecked") // A message's parser returns messages of the same class.
     StoredTable(Rows rows, Access access, String name, Keys<K> keys, V prototype) {
         requireValidName(name);
         this.rows = rows;
         this.access = access;
         this.slot = rows.table(name);
         this.keys = Objects.requireNonNull(keys, "keys");
-        this.parser = (Parser<V>) Objects.requireNonNull(prototype, "prototype").getParserForType();
+        this.prototype = Objects.requireNonNull(prototype, "prototype");
         this.type = new TableType(name, keys.name(), prototype.getDescriptorForType());
     }
 
@@ -150,7 +148,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
 
     private V parse(byte[] value) {
         try {
-            return parser.parseFrom(value);
+            return Canonical.parseStored(prototype, value);
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(
                     "a stored row is not a valid " + type.row().getFullName() + ": table=" + slot.name(), e);

@@ -2,6 +2,7 @@ package io.dsfm.service.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
 import java.util.List;
@@ -26,20 +27,51 @@ public final class Canonical {
     private Canonical() {}
 
     /**
-     * Returns the canonical bytes.
+     * Returns the canonical bytes, without the unknown fields that contradict the message's type.
      *
      * @throws Rejection if the message is nested too deeply to be parsed again
-     * @throws IllegalArgumentException if it lacks a required field, or has an unknown field that contradicts its type
+     * @throws IllegalArgumentException if it lacks a required field
      */
     public static byte[] encode(Message message) {
         try {
-            return Rewriter.canonical(Layout.of(message), libraryBytes(message), Origin.LIBRARY, 0);
+            return encode(Layout.of(message), libraryBytes(message));
         } catch (MalformedException e) {
             String problem = "cannot encode " + nameOf(message) + ": " + e.getMessage();
             if (e.isTooDeep()) {
                 throw new Rejection(Code.RESOURCE_EXHAUSTED, problem);
             }
             throw new IllegalArgumentException(problem, e);
+        }
+    }
+
+    private static byte[] encode(Layout layout, byte[] bytes) throws MalformedException {
+        try {
+            return Rewriter.canonical(layout, bytes, Origin.LIBRARY, 0);
+        } catch (MalformedException e) {
+            if (e.isTooDeep()) {
+                throw e;
+            }
+            return Rewriter.canonical(layout, Pruner.encoded(layout, bytes), Origin.LIBRARY, 0);
+        }
+    }
+
+    /**
+     * Parses a row or timer that any version has stored. A value that was unknown to that version, and is not valid for
+     * the type that its number has now, is left out.
+     *
+     * @throws InvalidProtocolBufferException if the bytes are no message of the prototype's type even so
+     */
+    @SuppressWarnings("unchecked") // a message's parser returns the message's class
+    public static <M extends Message> M parseStored(M prototype, byte[] bytes) throws InvalidProtocolBufferException {
+        Parser<M> parser = (Parser<M>) prototype.getParserForType();
+        try {
+            return parser.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            try {
+                return parser.parseFrom(Pruner.stored(Layout.of(prototype), bytes));
+            } catch (MalformedException beyondRepair) {
+                throw e;
+            }
         }
     }
 

@@ -7,7 +7,6 @@ import static com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
 import static com.google.protobuf.WireFormat.WIRETYPE_START_GROUP;
 import static com.google.protobuf.WireFormat.WIRETYPE_VARINT;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +37,7 @@ final class Rewriter {
     private final Map<Integer, WireField> membersByOneof = new HashMap<>();
 
     /** One occurrence of a field: a number, or the content of a group or length-delimited value. */
-    private record Value(int wireType, long number, byte[] content) {}
+    record Value(int wireType, long number, byte[] content) {}
 
     private Rewriter(Layout layout, Origin origin, int depth) {
         this.layout = layout;
@@ -91,7 +90,7 @@ final class Rewriter {
         return out.toBytes();
     }
 
-    private static Value read(WireReader in, int wireType) throws MalformedException {
+    static Value read(WireReader in, int wireType) throws MalformedException {
         if (wireType == WIRETYPE_LENGTH_DELIMITED) {
             return new Value(wireType, 0, in.delimited());
         }
@@ -161,7 +160,7 @@ final class Rewriter {
     }
 
     private static Value merge(WireField field, List<Value> values) {
-        if (values.size() == 1 || !isMessage(field)) {
+        if (values.size() == 1 || !field.isMessage()) {
             return last(values);
         }
         WireWriter parts = new WireWriter(0);
@@ -171,7 +170,7 @@ final class Rewriter {
 
     private void writeKnown(WireWriter out, WireField field, Value value) throws MalformedException {
         long number = field.canonical(value.number);
-        byte[] content = isMessage(field) ? nested(field.content, value) : value.content;
+        byte[] content = field.isMessage() ? nested(field.content, value) : value.content;
         if (!field.omitsZero || number != 0 || content.length > 0) {
             write(out, field.number, new Value(value.wireType, number, content));
         }
@@ -204,7 +203,7 @@ final class Rewriter {
         return new Rewriter(type, origin, depth + 1).rewrite(value.content);
     }
 
-    private static void write(WireWriter out, int number, Value value) {
+    static void write(WireWriter out, int number, Value value) {
         if (value.wireType == WIRETYPE_LENGTH_DELIMITED) {
             out.delimited(number, value.content);
             return;
@@ -216,10 +215,6 @@ final class Rewriter {
         } else {
             out.number(value.wireType, value.number);
         }
-    }
-
-    private static boolean isMessage(WireField field) {
-        return field.type == FieldDescriptor.Type.MESSAGE || field.type == FieldDescriptor.Type.GROUP;
     }
 
     private static Value last(List<Value> values) {

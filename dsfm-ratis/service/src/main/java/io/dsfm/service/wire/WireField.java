@@ -65,6 +65,10 @@ final class WireField {
         return wireType != WIRETYPE_LENGTH_DELIMITED && wireType != WIRETYPE_START_GROUP;
     }
 
+    boolean isMessage() {
+        return type == FieldDescriptor.Type.MESSAGE || type == FieldDescriptor.Type.GROUP;
+    }
+
     String typeName() {
         return type.name().toLowerCase(Locale.ROOT);
     }
