@@ -1,6 +1,7 @@
 package io.dsfm.service.text;
 
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 
 /** How Protobuf's JSON mapping writes a message type. */
 enum JsonForm {
@@ -10,9 +11,9 @@ enum JsonForm {
     ANY,
     /** The bare value of its only field. */
     WRAPPER,
-    /** A string, which {@code JsonFormat} converts. */
+    /** A string: see {@link StringForms}. */
     STRING,
-    /** Free-form JSON, which {@code JsonFormat} converts. */
+    /** Free-form JSON. */
     STRUCT;
 
     /** The member that names the type of an {@code Any}'s content. */
@@ -33,8 +34,9 @@ enum JsonForm {
         };
     }
 
-    /** Returns the full name at the end of an {@code Any}'s type URL. */
-    static String typeName(String url) {
-        return url.substring(url.lastIndexOf('/') + 1);
+    /** Whether the field's type is the enum whose only value is written as null. */
+    static boolean isNull(FieldDescriptor field) {
+        return field.getJavaType() == FieldDescriptor.JavaType.ENUM
+                && field.getEnumType().getFullName().equals("google.protobuf.NullValue");
     }
 }

@@ -4,24 +4,35 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.ProtoFiles;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Converts single messages between JSON and Protobuf's binary encoding, by the same rules as {@link JsonText}.
  *
- * <p>Threading: not thread-safe, and cheap to create.
+ * <p>Threading: immutable.
  */
 public final class JsonMessages {
 
-    private final FileDescriptor file;
-    private @Nullable Map<String, Descriptor> types;
+    private final MessageParser parser;
+    private final MessagePrinter printer;
 
     /** Creates a converter for which an {@code Any} may hold the messages that the file declares or imports. */
     public JsonMessages(FileDescriptor file) {
-        this.file = file;
+        this(ProtoFiles.messages(List.of(file))::get);
+    }
+
+    /** Creates a converter for which an {@code Any} may hold the messages of the schema. */
+    public JsonMessages(Schema schema) {
+        this(schema::message);
+    }
+
+    private JsonMessages(Function<String, @Nullable Descriptor> types) {
+        this.parser = new MessageParser(types);
+        this.printer = MessagePrinter.strict(types);
     }
 
     /**
@@ -33,25 +44,20 @@ public final class JsonMessages {
     public byte[] parse(Descriptor type, String json, int valuesMax) {
         return json.isBlank()
                 ? new byte[0]
-                : new MessageParser(this::type)
-                        .parse(type, JsonSyntax.parse(json, valuesMax))
-                        .toByteArray();
+                : parser.parse(type, JsonSyntax.parse(json, valuesMax)).toByteArray();
     }
 
-    /** Decodes a message to one line of JSON, which includes zero values. */
+    /**
+     * Decodes a message to one line of JSON, which includes zero values.
+     *
+     * @throws IllegalArgumentException if the mapping has no form for a value; a program would misread any substitute
+     */
     public String format(Descriptor type, byte[] message) throws InvalidProtocolBufferException {
-        return JsonSyntax.format(new MessagePrinter(this::type).print(DynamicMessage.parseFrom(type, message)));
+        return JsonSyntax.format(printer.print(DynamicMessage.parseFrom(type, message)));
     }
 
     /** Returns the text as a JSON string. */
     public static String quote(String text) {
         return JsonSyntax.quote(text);
-    }
-
-    private @Nullable Descriptor type(String fullName) {
-        if (types == null) {
-            types = ProtoFiles.messages(ProtoFiles.withImports(List.of(file)));
-        }
-        return types.get(fullName);
     }
 }

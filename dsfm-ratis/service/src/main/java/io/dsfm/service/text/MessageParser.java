@@ -15,6 +15,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.util.JsonFormat;
+import io.dsfm.service.Rejection;
+import io.dsfm.service.wire.Canonical;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,18 +27,20 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts Protobuf's JSON mapping to messages. {@code JsonFormat} alone is too lenient (it reads {@code [5]} as 5),
- * and its errors often omit the field.
+ * Converts Protobuf's JSON mapping to messages. {@code JsonFormat} reads only the well-known types: it takes {@code [5]}
+ * for 5, its errors often omit the field, and it fails on enums if the application has an older Protobuf.
  *
  * <p>Failure: {@link IllegalArgumentException}, with one line that has the field's path and what is accepted.
  */
 final class MessageParser {
 
-    /** Finds the type of an {@code Any}'s content by its full name. */
-    private final Function<String, @Nullable Descriptor> types;
+    private static final String VALUE = "google.protobuf.Value";
 
+    private final AnyTypes types;
+
+    /** Creates a parser that finds the type of an {@code Any}'s content by its full name. */
     MessageParser(Function<String, @Nullable Descriptor> types) {
-        this.types = types;
+        this.types = new AnyTypes(types);
     }
 
     Message parse(Descriptor type, JsonElement json) {
@@ -44,24 +48,66 @@ final class MessageParser {
     }
 
     private Message message(Descriptor type, JsonElement json, String path) {
-        JsonForm form = JsonForm.of(type);
-        DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-        if (json instanceof JsonObject object && form != JsonForm.STRUCT) {
-            return form == JsonForm.ANY && object.size() > 0 ? any(type, object, path) : fields(type, object, path);
+        Message message = switch (JsonForm.of(type)) {
+            case FIELDS -> json instanceof JsonObject object ? fields(type, object, path) : null;
+            case ANY -> json instanceof JsonObject object ? any(type, object, path) : null;
+            case WRAPPER -> wrapper(type, json, path);
+            case STRING -> stringForm(type, json, path);
+            case STRUCT -> freeForm(type, json, path);
+        };
+        if (message == null) {
+            throw invalid(path, json, accepted(type));
         }
-        if (form == JsonForm.WRAPPER) {
-            FieldDescriptor field = type.getFields().get(0);
-            return message.setField(field, value(field, json, path)).build();
+        return message;
+    }
+
+    private Message wrapper(Descriptor type, JsonElement json, String path) {
+        FieldDescriptor field = type.getFields().get(0);
+        return json instanceof JsonObject object
+                ? fields(type, object, path)
+                : DynamicMessage.newBuilder(type)
+                        .setField(field, value(field, json, path))
+                        .build();
+    }
+
+    private @Nullable Message stringForm(Descriptor type, JsonElement json, String path) {
+        if (json instanceof JsonObject object) {
+            Message message = fields(type, object, path);
+            // A list is the only way to send a path such as line_1.
+            return type.getName().equals("FieldMask") || StringForms.format(message) != null ? message : null;
         }
-        if (form == JsonForm.STRUCT || (form == JsonForm.STRING && json.isJsonPrimitive())) {
-            try {
-                JsonFormat.parser().merge(json.toString(), message);
-                return message.build();
-            } catch (InvalidProtocolBufferException e) {
-                throw invalid(path, json, accepted(type));
+        return json instanceof JsonPrimitive text && text.isString()
+                ? StringForms.parse(type, text.getAsString())
+                : null;
+    }
+
+    private static @Nullable Message freeForm(Descriptor type, JsonElement json, String path) {
+        requireStorable(json, path);
+        try {
+            DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
+            JsonFormat.parser().merge(json.toString(), message);
+            return message.build();
+        } catch (InvalidProtocolBufferException e) {
+            return null;
+        }
+    }
+
+    /** Rejects the free-form values that {@code JsonFormat} would change. */
+    private static void requireStorable(JsonElement json, String path) {
+        if (json instanceof JsonObject object) {
+            object.asMap().forEach((name, member) -> {
+                requireStorable(new JsonPrimitive(name), path);
+                requireStorable(member, child(path, name));
+            });
+        } else if (json instanceof JsonArray array) {
+            for (int i = 0; i < array.size(); i++) {
+                requireStorable(array.get(i), path + "[" + i + "]");
+            }
+        } else if (json instanceof JsonPrimitive value) {
+            if (value.isNumber() ? !Double.isFinite(value.getAsDouble()) : !Scalars.isUnicode(value.getAsString())) {
+                throw invalid(path, json, value.isNumber() ? "a number that fits a double" : "Unicode text");
             }
         }
-        throw invalid(path, json, accepted(type));
     }
 
     private Message fields(Descriptor type, JsonObject object, String path) {
@@ -132,6 +178,9 @@ final class MessageParser {
         if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             return message(field.getMessageType(), json, path);
         }
+        if (json.isJsonNull() && JsonForm.isNull(field)) {
+            return field.getEnumType().findValueByNumber(0);
+        }
         Object value = json instanceof JsonPrimitive primitive ? Scalars.parse(field, primitive) : null;
         if (value == null) {
             throw invalid(path, json, Scalars.accepted(field));
@@ -140,10 +189,13 @@ final class MessageParser {
     }
 
     private Message any(Descriptor any, JsonObject object, String path) {
+        if (object.size() == 0) {
+            return DynamicMessage.getDefaultInstance(any);
+        }
         JsonObject rest = new JsonObject();
         object.asMap().forEach(rest::add);
         String url = rest.remove(JsonForm.TYPE) instanceof JsonPrimitive name ? name.getAsString() : "";
-        Descriptor type = types.apply(JsonForm.typeName(url));
+        Descriptor type = types.find(url);
         ByteString content;
         if (rest.size() == 1 && rest.has(JsonForm.UNKNOWN)) {
             content = hex(rest.get(JsonForm.UNKNOWN), child(path, JsonForm.UNKNOWN));
@@ -153,15 +205,32 @@ final class MessageParser {
             throw invalid(
                     child(path, JsonForm.TYPE),
                     new JsonPrimitive(url),
-                    "\"type.googleapis.com/\" and the full name of a message that the service declares or imports");
+                    "\"type.googleapis.com/\" and the full name of a well-known type, or of a message that the service declares or imports");
         } else {
-            boolean isWrapped = JsonForm.of(type) != JsonForm.FIELDS && rest.size() == 1 && rest.has("value");
-            content = message(type, isWrapped ? rest.get("value") : rest, path).toByteString();
+            content = content(type, rest, path);
         }
         return DynamicMessage.newBuilder(any)
                 .setField(any.findFieldByNumber(1), url)
                 .setField(any.findFieldByNumber(2), content)
                 .build();
+    }
+
+    private ByteString content(Descriptor type, JsonObject members, String path) {
+        JsonForm form = JsonForm.of(type);
+        boolean isWrapped = form != JsonForm.FIELDS && members.has("value");
+        if (isWrapped ? members.size() > 1 : type.getFullName().equals(VALUE)) {
+            throw invalid(path, members, "\"@type\" and \"value\"");
+        }
+        Message content = message(type, isWrapped ? members.get("value") : members, path);
+        if (form != JsonForm.STRUCT) {
+            return content.toByteString();
+        }
+        try {
+            // Unless the service imports the type, nothing else limits its depth or orders its keys for a retry.
+            return ByteString.copyFrom(Canonical.request(content, content.toByteArray()));
+        } catch (Rejection e) {
+            throw invalid(path, members, accepted(type));
+        }
     }
 
     private static FieldDescriptor field(Descriptor type, String name, String path) {
@@ -178,9 +247,9 @@ final class MessageParser {
 
     /** Whether null is a value of the field. For all other fields it means absent. */
     private static boolean holdsNull(FieldDescriptor field) {
-        return !field.isRepeated()
-                && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
-                && field.getMessageType().getFullName().equals("google.protobuf.Value");
+        boolean isValue = field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                && field.getMessageType().getFullName().equals(VALUE);
+        return !field.isRepeated() && (isValue || JsonForm.isNull(field));
     }
 
     private static UnknownFieldSet unknownFields(JsonElement json, String path) {
@@ -202,13 +271,10 @@ final class MessageParser {
 
     private static String accepted(Descriptor type) {
         return switch (type.getFullName()) {
-            case "google.protobuf.Timestamp" -> "a time such as \"2030-01-31T12:00:00Z\"";
-            case "google.protobuf.Duration" -> "seconds such as \"1.5s\"";
-            case "google.protobuf.FieldMask" -> "paths such as \"owner,address.city\"";
             case "google.protobuf.Struct" -> "an object, nested at most 20 levels deep";
             case "google.protobuf.ListValue" -> "an array, nested at most 20 levels deep";
-            case "google.protobuf.Value" -> "any value, nested at most 20 levels deep";
-            default -> "an object";
+            case VALUE -> "any value, nested at most 20 levels deep";
+            default -> JsonForm.of(type) == JsonForm.STRING ? StringForms.accepted(type) : "an object";
         };
     }
 

@@ -1,7 +1,12 @@
 package io.dsfm.service.text;
 
+import static io.dsfm.service.text.JsonSyntax.excerpt;
+import static io.dsfm.service.text.JsonSyntax.printable;
+import static io.dsfm.service.text.JsonSyntax.tail;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
@@ -11,7 +16,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
 import io.dsfm.service.wire.Canonical;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -20,18 +24,30 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts messages to Protobuf's JSON mapping. Unlike {@code JsonFormat}, it shows zero values and unknown fields,
- * uses the names in the .proto file, quotes only those 64-bit numbers that JavaScript would round, and accepts every message.
+ * Converts messages to Protobuf's JSON mapping. Unlike {@code JsonFormat}, it shows unknown fields, quotes only those
+ * 64-bit numbers that JavaScript would round, keeps the whole numbers of a {@code Struct} whole, and can show values that
+ * the mapping has no form for.
  */
 final class MessagePrinter {
 
     private static final long EXACT_MAX = (1L << 53) - 1;
 
-    /** Finds the type of an {@code Any}'s content by its full name. */
-    private final Function<String, @Nullable Descriptor> types;
+    private final AnyTypes types;
+    private final boolean isStrict;
 
+    /** Creates a printer that accepts every message, and finds the type of an {@code Any}'s content by its full name. */
     MessagePrinter(Function<String, @Nullable Descriptor> types) {
-        this.types = types;
+        this(types, false);
+    }
+
+    private MessagePrinter(Function<String, @Nullable Descriptor> types, boolean isStrict) {
+        this.types = new AnyTypes(types);
+        this.isStrict = isStrict;
+    }
+
+    /** Returns a printer that throws {@link IllegalArgumentException} for a value that has no form in the mapping. */
+    static MessagePrinter strict(Function<String, @Nullable Descriptor> types) {
+        return new MessagePrinter(types, true);
     }
 
     JsonElement print(Message message) {
@@ -39,40 +55,66 @@ final class MessagePrinter {
     }
 
     private JsonElement message(Message message, int depth) {
-        if (!message.getUnknownFields().asMap().isEmpty()) {
-            return fields(message, depth);
-        }
-        List<FieldDescriptor> fields = message.getDescriptorForType().getFields();
-        return switch (JsonForm.of(message.getDescriptorForType())) {
+        Descriptor type = message.getDescriptorForType();
+        List<FieldDescriptor> fields = type.getFields();
+        return switch (JsonForm.of(type)) {
             case FIELDS -> fields(message, depth);
-            case WRAPPER -> value(fields.get(0), message.getField(fields.get(0)), depth);
+            case WRAPPER -> field(message, fields.get(0), depth);
             case ANY ->
                 any((String) message.getField(fields.get(0)), (ByteString) message.getField(fields.get(1)), depth);
-            case STRING, STRUCT -> {
-                try {
-                    yield JsonSyntax.parse(JsonFormat.printer().print(message));
-                } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-                    yield fields(message, depth); // a value without a JSON form, such as the year 10000
+            case STRUCT ->
+                type.getName().equals("Value") ? freeForm(message, depth) : field(message, fields.get(0), depth);
+            case STRING -> {
+                String text = StringForms.format(message);
+                if (text != null) {
+                    yield new JsonPrimitive(text);
                 }
+                JsonObject substitute = fields(message, depth);
+                onNoForm(type.getFullName() + " has no form for " + excerpt(JsonSyntax.format(substitute)));
+                yield substitute;
             }
         };
+    }
+
+    private JsonElement freeForm(Message value, int depth) {
+        FieldDescriptor kind = value.getOneofFieldDescriptor(
+                value.getDescriptorForType().getOneofs().get(0));
+        if (kind == null || JsonForm.isNull(kind)) {
+            return JsonNull.INSTANCE;
+        }
+        if (value.getField(kind) instanceof Double number) {
+            if (Math.abs(number) < 0x1p63 && number.equals((double) number.longValue())) {
+                return new JsonPrimitive(number.longValue());
+            }
+            if (!Double.isFinite(number)) {
+                onNoForm("google.protobuf.Value has no form for the number " + number);
+            }
+        }
+        return field(value, kind, depth);
     }
 
     private JsonObject fields(Message message, int depth) {
         JsonObject object = new JsonObject();
         for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
-            if (field.isMapField()) {
-                object.add(field.getName(), map(field, (List<?>) message.getField(field), depth));
-            } else if (field.isRepeated()) {
-                JsonArray array = new JsonArray();
-                ((List<?>) message.getField(field)).forEach(element -> array.add(value(field, element, depth)));
-                object.add(field.getName(), array);
-            } else if (!field.hasPresence() || message.hasField(field)) {
-                object.add(field.getName(), value(field, message.getField(field), depth));
+            if (!field.hasPresence() || message.hasField(field)) {
+                object.add(field.getName(), field(message, field, depth));
             }
         }
         addUnknown(object, message.getUnknownFields().toByteString());
         return object;
+    }
+
+    private JsonElement field(Message message, FieldDescriptor field, int depth) {
+        Object value = message.getField(field);
+        if (field.isMapField()) {
+            return map(field, (List<?>) value, depth);
+        }
+        if (!field.isRepeated()) {
+            return value(field, value, depth);
+        }
+        JsonArray array = new JsonArray();
+        ((List<?>) value).forEach(element -> array.add(value(field, element, depth)));
+        return array;
     }
 
     private JsonObject map(FieldDescriptor field, List<?> entries, int depth) {
@@ -93,10 +135,12 @@ final class MessagePrinter {
         if (!url.isEmpty() || !content.isEmpty()) {
             object.addProperty(JsonForm.TYPE, url);
         }
-        Descriptor type = types.apply(JsonForm.typeName(url));
-        if (type == null || depth >= Canonical.DEPTH_MAX) {
-            addUnknown(object, content);
-            return object;
+        Descriptor type = types.find(url);
+        if (type == null) {
+            return opaque(object, content, "an unknown type; import its file in the service's .proto file");
+        }
+        if (depth >= Canonical.DEPTH_MAX) {
+            return opaque(object, content, "too many levels of messages");
         }
         try {
             JsonElement json = message(DynamicMessage.parseFrom(type, content), depth + 1);
@@ -105,10 +149,24 @@ final class MessagePrinter {
             } else {
                 object.add("value", json);
             }
+            return object;
         } catch (InvalidProtocolBufferException e) {
-            addUnknown(object, content);
+            return opaque(object, content, "malformed content");
         }
-        return object;
+    }
+
+    private JsonObject opaque(JsonObject any, ByteString content, String problem) {
+        if (!content.isEmpty()) {
+            onNoForm("the Any " + printable(tail(any.get(JsonForm.TYPE).getAsString())) + " has " + problem);
+        }
+        addUnknown(any, content);
+        return any;
+    }
+
+    private void onNoForm(String problem) {
+        if (isStrict) {
+            throw new IllegalArgumentException(problem);
+        }
     }
 
     private JsonElement value(FieldDescriptor field, Object value, int depth) {
@@ -119,6 +177,9 @@ final class MessagePrinter {
             case BOOL -> new JsonPrimitive((Boolean) value);
             case ENUM -> {
                 EnumValueDescriptor constant = (EnumValueDescriptor) value;
+                if (constant.getNumber() == 0 && JsonForm.isNull(field)) {
+                    yield JsonNull.INSTANCE;
+                }
                 yield field.getEnumType().findValueByNumber(constant.getNumber()) == null
                         ? new JsonPrimitive(constant.getNumber())
                         : new JsonPrimitive(constant.getName());

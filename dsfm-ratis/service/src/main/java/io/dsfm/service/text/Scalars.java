@@ -27,8 +27,7 @@ final class Scalars {
     static @Nullable Object parse(FieldDescriptor field, JsonPrimitive json) {
         String text = json.getAsString();
         return switch (field.getJavaType()) {
-            case STRING ->
-                json.isString() && StandardCharsets.UTF_8.newEncoder().canEncode(text) ? text : null;
+            case STRING -> json.isString() && isUnicode(text) ? text : null;
             case BYTE_STRING -> json.isString() ? base64(text) : null;
             case BOOLEAN -> text.equals("true") || text.equals("false") ? Boolean.valueOf(text) : null;
             case INT -> {
@@ -67,6 +66,11 @@ final class Scalars {
                         .collect(Collectors.joining(", "));
             case MESSAGE -> "an object";
         };
+    }
+
+    /** Whether the text has no lone surrogate, which Protobuf would replace with a question mark. */
+    static boolean isUnicode(String text) {
+        return StandardCharsets.UTF_8.newEncoder().canEncode(text);
     }
 
     private static boolean isNumber(String text) {
