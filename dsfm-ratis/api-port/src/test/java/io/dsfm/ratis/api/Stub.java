@@ -154,9 +154,10 @@ final class Stub implements AutoCloseable {
             return status.join();
         }
 
-        /** Returns the code and the outcome, such as "OK executed". */
+        /** Returns the code and the outcome, such as "OK executed", and any advice about retries. */
         String end() {
-            return status().getCode() + " " + trailer("dsfm-outcome");
+            String end = status().getCode() + " " + trailer("dsfm-outcome");
+            return trailer("dsfm-retry") == null ? end : end + ", retry " + trailer("dsfm-retry");
         }
 
         @Nullable

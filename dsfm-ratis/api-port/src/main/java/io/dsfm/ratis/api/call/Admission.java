@@ -46,13 +46,6 @@ public final class Admission {
                 "too many calls in flight on this node, retry with backoff: api.max-calls=" + callsMax);
     }
 
-    /** Returns the refusal of a call for which {@link Permit#tryReserve} returned false. */
-    public Refusal tooManyBytes() {
-        return new Refusal(
-                Status.Code.RESOURCE_EXHAUSTED,
-                "the requests in flight on this node use too much memory, retry with backoff: limitBytes=" + bytesMax);
-    }
-
     /** One call's share of the budget. Thread-safe. */
     public final class Permit implements AutoCloseable {
 
@@ -69,6 +62,18 @@ public final class Admission {
             }
             reservedBytes += sizeBytes;
             return true;
+        }
+
+        /** Returns the refusal of a call for which {@link #tryReserve} returned false. Call it before {@link #close}. */
+        public synchronized Refusal tooManyBytes(int sizeBytes) {
+            if (reservedBytes + sizeBytes > bytesMax) {
+                return Refusal.tooLarge("request too large: at least " + (reservedBytes + sizeBytes)
+                        + " bytes, accepted: up to api.max-bytes=" + bytesMax);
+            }
+            return new Refusal(
+                    Status.Code.RESOURCE_EXHAUSTED,
+                    "the requests in flight on this node use too much memory, retry with backoff: limitBytes="
+                            + bytesMax);
         }
 
         /** Returns the call and its memory to the budget. Idempotent. */

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.api.call;
 
 import io.grpc.Status;
+import java.util.function.BiConsumer;
 
 /**
  * How a unary call ended.
@@ -10,35 +11,41 @@ import io.grpc.Status;
  * @param response the encoded response message; empty unless the code is OK
  * @param fate whether the call was executed
  * @param sequence the sequence of the call's input, or {@link #NO_SEQUENCE}
+ * @param isTooLarge whether the request exceeds a size limit; overload has the same code, but is temporary
  */
-public record Answer(Status.Code code, String message, byte[] response, Fate fate, long sequence) {
+public record Answer(Status.Code code, String message, byte[] response, Fate fate, long sequence, boolean isTooLarge) {
 
     /** The sequence of a query, and of a call that is not known to have been executed. */
     public static final long NO_SEQUENCE = 0;
 
     /** The response header or trailer that carries the sequence, if there is one. */
-    public static final String SEQUENCE_HEADER = "dsfm-sequence";
+    private static final String SEQUENCE_HEADER = "dsfm-sequence";
 
     private static final byte[] NO_RESPONSE = new byte[0];
 
     /** Returns the answer to a call that succeeded. */
     public static Answer ok(byte[] response, long sequence) {
-        return new Answer(Status.Code.OK, "", response, Fate.EXECUTED, sequence);
+        return new Answer(Status.Code.OK, "", response, Fate.EXECUTED, sequence, false);
     }
 
     /** Returns the answer to a call that was executed and failed, for example because its handler rejected it. */
     public static Answer rejected(Status.Code code, String message, long sequence) {
-        return new Answer(code, message, NO_RESPONSE, Fate.EXECUTED, sequence);
+        return new Answer(code, message, NO_RESPONSE, Fate.EXECUTED, sequence, false);
     }
 
     /** Returns the answer to a call that was not executed and never will be. */
     public static Answer notExecuted(Status.Code code, String message) {
-        return new Answer(code, message, NO_RESPONSE, Fate.NOT_EXECUTED, NO_SEQUENCE);
+        return new Answer(code, message, NO_RESPONSE, Fate.NOT_EXECUTED, NO_SEQUENCE, false);
+    }
+
+    /** Returns the answer to a request that no retry can get past a size limit. */
+    public static Answer tooLarge(String message) {
+        return new Answer(Status.Code.RESOURCE_EXHAUSTED, message, NO_RESPONSE, Fate.NOT_EXECUTED, NO_SEQUENCE, true);
     }
 
     /** Returns the answer to a call that may have been executed. */
     public static Answer unknown(Status.Code code, String message) {
-        return new Answer(code, message, NO_RESPONSE, Fate.UNKNOWN, NO_SEQUENCE);
+        return new Answer(code, message, NO_RESPONSE, Fate.UNKNOWN, NO_SEQUENCE, false);
     }
 
     /** Whether the call succeeded. */
@@ -49,5 +56,17 @@ public record Answer(Status.Code code, String message, byte[] response, Fate fat
     /** Whether the answer has a sequence. */
     public boolean hasSequence() {
         return sequence != NO_SEQUENCE;
+    }
+
+    /** Passes the name and value of each response header or trailer that describes the answer. */
+    public void forEachHeader(BiConsumer<String, String> header) {
+        header.accept(Fate.HEADER, fate.text());
+        if (hasSequence()) {
+            header.accept(SEQUENCE_HEADER, Long.toString(sequence));
+        }
+        if (isTooLarge) {
+            header.accept("dsfm-retry", "never");
+            header.accept("grpc-retry-pushback-ms", "-1"); // stops the retry policy of a gRPC library
+        }
     }
 }

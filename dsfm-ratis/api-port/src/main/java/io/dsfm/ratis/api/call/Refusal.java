@@ -8,19 +8,26 @@ public final class Refusal extends Exception {
     private static final long serialVersionUID = 1;
     private static final int QUOTED_CHARS_MAX = 80;
 
-    private final Status.Code code;
-    private final String reason;
+    private final transient Answer answer;
 
     /** Creates a refusal with the status that the caller gets. */
     public Refusal(Status.Code code, String message) {
-        super(message, null, false, false);
-        this.code = code;
-        this.reason = message;
+        this(Answer.notExecuted(code, message));
+    }
+
+    private Refusal(Answer answer) {
+        super(answer.message(), null, false, false);
+        this.answer = answer;
+    }
+
+    /** Returns the refusal of a request that no retry can get past a size limit. */
+    public static Refusal tooLarge(String message) {
+        return new Refusal(Answer.tooLarge(message));
     }
 
     /** Returns the answer for the caller. */
     public Answer answer() {
-        return Answer.notExecuted(code, reason);
+        return answer;
     }
 
     /** Quotes a caller's text for a message. Long text is cut off, so that the message fits into a trailer. */

@@ -22,7 +22,7 @@ final class Failures {
     /** Returns the answer to a failed submit; {@code isExpired} is whether its deadline has passed. */
     static Answer ofSubmit(Throwable failure, boolean isExpired) {
         if (failure instanceof RefusedException refused) {
-            return Answer.notExecuted(code(refused.reason(), Code.UNAVAILABLE), message(failure));
+            return refused(refused, Code.UNAVAILABLE);
         }
         if (failure instanceof SessionLostException lost && !lost.mayBeExecuted()) {
             return Answer.notExecuted(Code.UNAVAILABLE, message(failure));
@@ -34,8 +34,15 @@ final class Failures {
 
     /** Returns the answer to a failed query, which has no effect whatever became of it. */
     static Answer ofQuery(Throwable failure) {
-        Code code = failure instanceof RefusedException refused ? code(refused.reason(), Code.INTERNAL) : Code.INTERNAL;
-        return Answer.notExecuted(code, message(failure));
+        return failure instanceof RefusedException refused
+                ? refused(refused, Code.INTERNAL)
+                : Answer.notExecuted(Code.INTERNAL, message(failure));
+    }
+
+    private static Answer refused(RefusedException refused, Code other) {
+        return refused.reason() == RefusedException.Reason.TOO_LARGE
+                ? Answer.tooLarge(message(refused))
+                : Answer.notExecuted(code(refused.reason(), other), message(refused));
     }
 
     private static Code code(RefusedException.Reason reason, Code other) {

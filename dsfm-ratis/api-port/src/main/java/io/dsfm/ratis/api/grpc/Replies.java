@@ -3,17 +3,17 @@ package io.dsfm.ratis.api.grpc;
 import static io.grpc.Metadata.ASCII_STRING_MARSHALLER;
 
 import io.dsfm.ratis.api.call.Answer;
-import io.dsfm.ratis.api.call.Fate;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Writes an {@link Answer} as gRPC's headers, message and trailers. */
 final class Replies {
 
-    private static final Metadata.Key<String> OUTCOME = Metadata.Key.of(Fate.HEADER, ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> SEQUENCE =
-            Metadata.Key.of(Answer.SEQUENCE_HEADER, ASCII_STRING_MARSHALLER);
+    /** Creating a key validates its name. There are only a few. */
+    private static final Map<String, Metadata.Key<String>> KEYS = new ConcurrentHashMap<>();
 
     /** Stock clients discard trailers of more than 8 KiB, and the outcome with them. */
     private static final int DESCRIPTION_BYTES_MAX = 7_000;
@@ -60,10 +60,8 @@ final class Replies {
 
     private static Metadata metadata(Answer answer) {
         Metadata metadata = new Metadata();
-        metadata.put(OUTCOME, answer.fate().text());
-        if (answer.hasSequence()) {
-            metadata.put(SEQUENCE, Long.toString(answer.sequence()));
-        }
+        answer.forEachHeader((name, value) ->
+                metadata.put(KEYS.computeIfAbsent(name, key -> Metadata.Key.of(key, ASCII_STRING_MARSHALLER)), value));
         return metadata;
     }
 }

@@ -92,8 +92,9 @@ final class UnaryHandler implements ServerCallHandler<byte[], byte[]> {
             throw admission.tooManyCalls();
         }
         if (!permit.tryReserve(request.length)) {
-            permit.close();
-            throw admission.tooManyBytes();
+            try (permit) {
+                throw permit.tooManyBytes(request.length);
+            }
         }
         method.call(request, options).thenAccept(answer -> {
             permit.close();

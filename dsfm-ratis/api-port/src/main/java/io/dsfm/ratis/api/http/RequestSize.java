@@ -17,8 +17,7 @@ public record RequestSize(int bytesMax) {
     /** Refuses a request that is known to have at least the given size. */
     public void require(long sizeBytes) throws Refusal {
         if (sizeBytes > bytesMax) {
-            throw new Refusal(
-                    Status.Code.RESOURCE_EXHAUSTED,
+            throw Refusal.tooLarge(
                     "request too large: at least " + sizeBytes + " bytes, accepted: up to " + bytesMax
                             + "; send less, or raise limits.input-bytes");
         }

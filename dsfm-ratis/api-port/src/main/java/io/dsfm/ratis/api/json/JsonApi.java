@@ -70,7 +70,7 @@ public record JsonApi(
 
     /** Counts a request that is refused, and returns its response. */
     public Response refuse(Refusal refusal) {
-        return refuse(refusal, Responses.status(refusal.answer().code()));
+        return refuse(refusal, Responses.status(refusal.answer()));
     }
 
     /** Like {@link #refuse(Refusal)}, with a more specific HTTP status. */

@@ -81,8 +81,9 @@ public final class JsonCall {
         if (permit == null) {
             respond.accept(api.refuse(api.admission().tooManyCalls()));
         } else if (!permit.tryReserve(body.length)) {
+            Refusal refusal = permit.tooManyBytes(body.length);
             permit.close();
-            respond.accept(api.refuse(api.admission().tooManyBytes()));
+            respond.accept(api.refuse(refusal));
         } else {
             new Admitted(permit, eventLoop, respond).start(body);
         }
@@ -113,8 +114,9 @@ public final class JsonCall {
             try {
                 requireTimeLeft();
                 byte[] request = decode(body);
-                if (!permit.tryReserve(Math.max(0, request.length - body.length))) {
-                    throw api.admission().tooManyBytes();
+                int moreBytes = Math.max(0, request.length - body.length);
+                if (!permit.tryReserve(moreBytes)) {
+                    throw permit.tooManyBytes(moreBytes);
                 }
                 method.call(
                                 request,

@@ -3,7 +3,6 @@ package io.dsfm.ratis.api.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.api.call.Answer;
-import io.dsfm.ratis.api.call.Fate;
 import io.dsfm.ratis.api.http.Response;
 import io.dsfm.service.text.JsonMessages;
 import io.grpc.Status;
@@ -21,12 +20,12 @@ public final class Responses {
     private Responses() {}
 
     static Response success(Answer answer, String contentType, byte[] body) {
-        return new Response(status(Status.Code.OK), headers(answer, contentType), body);
+        return new Response(status(answer), headers(answer, contentType), body);
     }
 
     /** Returns the response to a call that failed, with the HTTP status of its code. */
     public static Response error(Answer answer) {
-        return error(answer, status(answer.code()));
+        return error(answer, status(answer));
     }
 
     /** Returns the response to a request for which HTTP has a more specific status than its code's. */
@@ -47,22 +46,19 @@ public final class Responses {
     private static Map<String, String> headers(Answer answer, String contentType) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("content-type", contentType);
-        headers.put(Fate.HEADER, answer.fate().text());
-        if (answer.hasSequence()) {
-            headers.put(Answer.SEQUENCE_HEADER, Long.toString(answer.sequence()));
-        }
+        answer.forEachHeader(headers::put);
         return headers;
     }
 
-    static int status(Status.Code code) {
-        return switch (code) {
+    static int status(Answer answer) {
+        return switch (answer.code()) {
             case OK -> 200;
             case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
             case UNAUTHENTICATED -> 401;
             case PERMISSION_DENIED -> 403;
             case NOT_FOUND -> NOT_FOUND;
             case ALREADY_EXISTS, ABORTED -> 409;
-            case RESOURCE_EXHAUSTED -> 429;
+            case RESOURCE_EXHAUSTED -> answer.isTooLarge() ? 413 : 429;
             case CANCELLED -> 499;
             case UNKNOWN, INTERNAL, DATA_LOSS -> 500;
             case UNIMPLEMENTED -> 501;

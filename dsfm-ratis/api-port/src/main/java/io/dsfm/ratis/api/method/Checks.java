@@ -26,8 +26,7 @@ public final class Checks {
     static void requireSize(ApiHost host, int sizeBytes) throws Refusal {
         int limitBytes = host.config().limits().inputBytes();
         if (sizeBytes > limitBytes) {
-            throw new Refusal(
-                    Code.RESOURCE_EXHAUSTED,
+            throw Refusal.tooLarge(
                     "request too large: inputBytes=" + sizeBytes + ", accepted: up to limits.input-bytes="
                             + limitBytes);
         }

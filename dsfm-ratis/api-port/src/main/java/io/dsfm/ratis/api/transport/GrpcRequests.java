@@ -1,6 +1,5 @@
 package io.dsfm.ratis.api.transport;
 
-import io.dsfm.ratis.api.call.Fate;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.http.RequestSize;
@@ -120,13 +119,14 @@ final class GrpcRequests {
 
     /** Returns the trailers-only response that carries a refusal. */
     static Http2Headers trailers(Refusal refusal) {
-        return new DefaultHttp2Headers()
+        Http2Headers trailers = new DefaultHttp2Headers()
                 .status("200")
                 .set("content-type", CONTENT_TYPE)
                 .set("grpc-accept-encoding", "gzip")
                 .setInt("grpc-status", refusal.answer().code().value())
-                .set("grpc-message", percentEncode(refusal.answer().message()))
-                .set(Fate.HEADER, Fate.NOT_EXECUTED.text());
+                .set("grpc-message", percentEncode(refusal.answer().message()));
+        refusal.answer().forEachHeader(trailers::set);
+        return trailers;
     }
 
     private static String percentEncode(String text) {

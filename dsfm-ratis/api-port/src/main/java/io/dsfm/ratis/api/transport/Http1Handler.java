@@ -238,8 +238,7 @@ final class Http1Handler extends ChannelDuplexHandler {
             if (isAnswered) {
                 context.close();
             } else if (cause instanceof TooLongFrameException) {
-                Refusal refusal = new Refusal(
-                        Status.Code.RESOURCE_EXHAUSTED,
+                Refusal refusal = Refusal.tooLarge(
                         "the URL or the headers are too large, accepted: a URL of 4 KiB and headers of "
                                 + (Limits.HEADER_BYTES >> 10) + " KiB");
                 refuse(json.refuse(refusal, HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE.code()));

@@ -19,13 +19,11 @@ final class IncomingBody implements AutoCloseable {
 
     private static final byte[] EMPTY = new byte[0];
 
-    private final Admission budget;
     private final Admission.Permit permit;
     private byte[] bytes = EMPTY;
     private int length;
 
     IncomingBody(Admission budget) {
-        this.budget = budget;
         this.permit = Objects.requireNonNull(budget.tryAdmit(), "the budget limits only bytes");
     }
 
@@ -38,7 +36,7 @@ final class IncomingBody implements AutoCloseable {
     /** Reserves memory that the request uses elsewhere. */
     void reserve(int sizeBytes) throws Refusal {
         if (!permit.tryReserve(sizeBytes)) {
-            throw budget.tooManyBytes();
+            throw permit.tooManyBytes(sizeBytes);
         }
     }
 
@@ -46,7 +44,8 @@ final class IncomingBody implements AutoCloseable {
         int end = length + piece.readableBytes();
         if (end > bytes.length) {
             int capacity = isLast ? end : Math.max(end, length + length / 2);
-            if (!isLast) {
+            if (!isLast && !permit.tryReserve(capacity - bytes.length)) {
+                capacity = end; // spare room must not make a request too large
                 reserve(capacity - bytes.length);
             }
             bytes = Arrays.copyOf(bytes, capacity);

@@ -27,6 +27,8 @@ final class AdmissionTest {
         Admission.Permit second = admission.tryAdmit();
         assertThat(first.tryReserve(60)).isTrue();
         assertThat(second.tryReserve(41)).isFalse();
+        assertThat(second.tooManyBytes(100).answer().isTooLarge()).isFalse();
+        assertThat(first.tooManyBytes(41).answer().isTooLarge()).isTrue();
         assertThat(second.tryReserve(40)).isTrue();
 
         first.close();

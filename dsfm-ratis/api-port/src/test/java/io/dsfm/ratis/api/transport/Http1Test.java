@@ -98,7 +98,7 @@ final class Http1Test {
 
         assertThat(client.send(expect + "2\r\n\r\n").read().status()).isEqualTo(100);
         client.send("{}").read().assertEchoes("text");
-        client.send(expect + "99999999999\r\n\r\n").read().assertRefused(429, "resource_exhausted", "up to 1048576");
+        client.send(expect + "99999999999\r\n\r\n").read().assertRefused(413, "resource_exhausted", "up to 1048576");
         assertThat(client.isEnded()).isTrue();
     }
 
@@ -133,7 +133,7 @@ final class Http1Test {
 
     @Test
     void aClientThatSendsEverythingBeforeItReadsGetsTheRefusal() throws Exception {
-        client.post(JSON, new byte[16 << 20]).assertRefused(429, "resource_exhausted", "too large");
+        client.post(JSON, new byte[16 << 20]).assertRefused(413, "resource_exhausted", "too large");
     }
 
     @Test
@@ -141,7 +141,7 @@ final class Http1Test {
         client.send(POST + JSON + "Transfer-Encoding: chunked\r\n\r\n7000000\r\n")
                 .send(new byte[(1 << 20) + 1]);
 
-        client.read().assertRefused(429, "resource_exhausted", "too large");
+        client.read().assertRefused(413, "resource_exhausted", "too large");
         assertThat(port.listener.incomingBytes()).isZero();
     }
 

@@ -110,7 +110,7 @@ final class Http2Test {
         client.read(client.send(client.open(GRPC), new byte[] {0, -1, -1, -1, -1}, false))
                 .assertGrpcRefused(Status.Code.RESOURCE_EXHAUSTED, "at least 4294967295 bytes");
         client.read(client.open(JSON, "content-length", "2000000"))
-                .assertRefused(429, "resource_exhausted", "too large");
+                .assertRefused(413, "resource_exhausted", "too large");
     }
 
     @Test

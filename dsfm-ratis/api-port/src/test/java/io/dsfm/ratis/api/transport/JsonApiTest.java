@@ -217,6 +217,6 @@ final class JsonApiTest {
 
         client.post(headers, gzip("{\"text\": \"zipped\"}".getBytes(UTF_8))).assertEchoes("zipped");
         client.post(headers, new byte[0]).assertEchoes("text");
-        client.post(headers, gzip(new byte[2 << 20])).assertRefused(429, "resource_exhausted", "too large");
+        client.post(headers, gzip(new byte[2 << 20])).assertRefused(413, "resource_exhausted", "too large");
     }
 }

@@ -96,6 +96,25 @@ final class LimitsTest {
     }
 
     @Test
+    void aRequestThatFitsTheBudgetIsServedAndALargerOneIsNotOverload() throws Exception {
+        try (EchoPort port = port(10, 50_000, LONG, LONG);
+                RawHttp2 client = new RawHttp2(port.port())) {
+            assertThat(sendInPieces(client, 49_000).headers()).containsEntry("grpc-status", "0");
+            sendInPieces(client, 60_000).assertGrpcRefused(Status.Code.RESOURCE_EXHAUSTED, "too large");
+        }
+    }
+
+    private static Reply sendInPieces(RawHttp2 client, int size) throws Exception {
+        byte[] message = framed(note("x".repeat(size)));
+        int stream = client.open(GRPC);
+        for (int start = 0; start < message.length; start += 4_000) {
+            int end = Math.min(start + 4_000, message.length);
+            client.send(stream, Arrays.copyOfRange(message, start, end), end == message.length);
+        }
+        return client.read(stream);
+    }
+
+    @Test
     void incompleteRequestsShareABudgetAndDoNotKeepSmallCallsOut() throws Exception {
         try (EchoPort port = port(10, 50_000, LONG, LONG);
                 RawHttp2 slow = new RawHttp2(port.port());

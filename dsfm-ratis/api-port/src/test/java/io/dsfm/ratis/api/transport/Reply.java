@@ -27,6 +27,7 @@ record Reply(int status, Map<String, String> headers, byte[] body) {
                 .containsEntry("dsfm-outcome", "not-executed")
                 .containsEntry("content-type", "application/json")
                 .doesNotContainKeys("dsfm-sequence", "access-control-allow-origin");
+        assertRetryHeaders();
     }
 
     void assertGrpcRefused(Status.Code code, String message) {
@@ -34,5 +35,13 @@ record Reply(int status, Map<String, String> headers, byte[] body) {
         assertThat(headers)
                 .containsEntry("grpc-status", Integer.toString(code.value()))
                 .containsEntry("dsfm-outcome", "not-executed");
+        assertRetryHeaders();
+    }
+
+    /** A program needs the headers to learn what the message tells a person. */
+    private void assertRetryHeaders() {
+        boolean isTooLarge = (text() + headers.get("grpc-message")).contains("too large");
+        assertThat(headers.get("dsfm-retry")).isEqualTo(isTooLarge ? "never" : null);
+        assertThat(headers.get("grpc-retry-pushback-ms")).isEqualTo(isTooLarge ? "-1" : null);
     }
 }
