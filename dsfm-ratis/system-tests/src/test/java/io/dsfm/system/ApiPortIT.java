@@ -77,7 +77,28 @@ final class ApiPortIT {
                     .run(project.workspace());
 
             assertThat(broken).isCompleted();
+            assertThat(attemptsOfATooLargeRequest()).isEqualTo("1 RESOURCE_EXHAUSTED");
         }
+    }
+
+    private static String attemptsOfATooLargeRequest() throws IOException, InterruptedException {
+        String script = """
+                exec(open("pay.py").read().split("\\nexecute(")[0])
+                attempts = 0
+                class Counted:
+                    def with_call(request, **options):
+                        global attempts
+                        attempts += 1
+                        return ledger.Open.with_call(request, **{**options, "timeout": 60})
+                try:
+                    execute(Counted, OpenRequest.FromString(b"\\x7a\\x80\\x80\\x08" + bytes(1 << 17)))
+                except grpc.RpcError as error:
+                    print(attempts, error.code().name)
+                """;
+        return project.workspace()
+                .start(Map.of(), PYTHON, "-c", script)
+                .finish()
+                .strip();
     }
 
     @Test

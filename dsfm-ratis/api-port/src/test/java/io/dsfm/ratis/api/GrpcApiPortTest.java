@@ -127,7 +127,9 @@ final class GrpcApiPortTest {
         for (int size : new int[] {(64 << 10) - 8, 5 << 20}) {
             OpenRequest large =
                     OpenRequest.newBuilder().setOwner("x".repeat(size)).build();
-            assertThat(stub.call(OPEN, large).end()).as("size %d", size).isEqualTo("RESOURCE_EXHAUSTED not-executed, retry never");
+            assertThat(stub.call(OPEN, large).end())
+                    .as("size %d", size)
+                    .isEqualTo("RESOURCE_EXHAUSTED not-executed, retry never");
         }
         assertThat(stub.call(
                                 SUBSCRIBE,

@@ -388,6 +388,12 @@ public final class Replica implements AutoCloseable {
         return sessions.hasOwners();
     }
 
+    /** Returns the index of the entry that executed an idempotency key, or 0 if the key is not retained. */
+    public long indexOf(RequestKey key) {
+        Response first = keys.find(key);
+        return first == null ? 0 : first.resultIndex();
+    }
+
     /** Returns the size of the table of idempotency keys. */
     public KeyUsage keyUsage() {
         return keys.usage(cursor.timestampNanos());

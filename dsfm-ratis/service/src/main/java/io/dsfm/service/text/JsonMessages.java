@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.ProtoFiles;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ public final class JsonMessages {
 
     /** Creates a converter for which an {@code Any} may hold the messages that the file declares or imports. */
     public JsonMessages(FileDescriptor file) {
-        this(ProtoFiles.messages(List.of(file))::get);
+        this(Map.copyOf(ProtoFiles.messages(List.of(file)))::get);
     }
 
     /** Creates a converter for which an {@code Any} may hold the messages of the schema. */

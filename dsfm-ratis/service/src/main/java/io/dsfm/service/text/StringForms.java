@@ -23,9 +23,8 @@ final class StringForms {
 
     private static final String DECIMALS = "(?:\\.\\d{0,9}+0*+)?";
     private static final Pattern DURATION = Pattern.compile("[-+]?\\d++" + DECIMALS + "s");
-    private static final Pattern TIMESTAMP =
-            Pattern.compile("(\\d{4})-(\\d\\d?)-(\\d\\d?)T(\\d\\d?):(\\d\\d?):(\\d\\d?)" + DECIMALS
-                    + "(?:Z|[-+](\\d\\d?):(\\d\\d))");
+    private static final Pattern TIMESTAMP = Pattern.compile(
+            "(\\d{4})-(\\d\\d?)-(\\d\\d?)T(\\d\\d?):(\\d\\d?):(\\d\\d?)" + DECIMALS + "(?:Z|[-+](\\d\\d?):(\\d\\d))");
 
     private StringForms() {}
 

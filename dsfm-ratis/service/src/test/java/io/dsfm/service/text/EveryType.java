@@ -1,11 +1,15 @@
 package io.dsfm.service.text;
 
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_ENUM;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_GROUP;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_MESSAGE;
+import static com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type.TYPE_STRING;
+
 import com.google.protobuf.Any;
 import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Label;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto.Type;
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.DescriptorValidationException;
@@ -58,7 +62,7 @@ final class EveryType {
         DescriptorProto.Builder every = file.addMessageTypeBuilder().setName("Every");
         every.addOneofDeclBuilder().setName("choice");
         List<FieldDescriptorProto> types = types();
-        FieldDescriptorProto string = scalar(Type.TYPE_STRING);
+        FieldDescriptorProto string = scalar(TYPE_STRING);
         types.forEach(type -> add(every, "case_", type).setOneofIndex(0));
         for (FieldDescriptorProto type : types) {
             add(every, "one_", type);
@@ -75,7 +79,7 @@ final class EveryType {
         add(every, "renamed_", string).setJsonName("Other-Name");
         if (syntax.equals("proto2")) {
             add(every.addNestedTypeBuilder().setName("Part"), "one_", string);
-            add(every, "", named(Type.TYPE_GROUP, "every.Every.Part"));
+            add(every, "", named(TYPE_GROUP, "every.Every.Part"));
         }
         try {
             return FileDescriptor.buildFrom(file.build(), IMPORTS.toArray(FileDescriptor[]::new))
@@ -87,19 +91,19 @@ final class EveryType {
 
     private static List<FieldDescriptorProto> types() {
         List<FieldDescriptorProto> types = new ArrayList<>();
-        Stream.of(Type.values())
-                .filter(type -> type != Type.TYPE_GROUP && type != Type.TYPE_MESSAGE && type != Type.TYPE_ENUM)
+        Stream.of(FieldDescriptorProto.Type.values())
+                .filter(type -> type != TYPE_GROUP && type != TYPE_MESSAGE && type != TYPE_ENUM)
                 .forEach(type -> types.add(scalar(type)));
-        types.add(named(Type.TYPE_ENUM, "every.Color"));
-        types.add(named(Type.TYPE_ENUM, "google.protobuf.NullValue"));
-        types.add(named(Type.TYPE_MESSAGE, "every.Every"));
+        types.add(named(TYPE_ENUM, "every.Color"));
+        types.add(named(TYPE_ENUM, "google.protobuf.NullValue"));
+        types.add(named(TYPE_MESSAGE, "every.Every"));
         IMPORTS.stream()
                 .flatMap(file -> file.getMessageTypes().stream())
-                .forEach(type -> types.add(named(Type.TYPE_MESSAGE, type.getFullName())));
+                .forEach(type -> types.add(named(TYPE_MESSAGE, type.getFullName())));
         return types;
     }
 
-    private static FieldDescriptorProto scalar(Type type) {
+    private static FieldDescriptorProto scalar(FieldDescriptorProto.Type type) {
         return FieldDescriptorProto.newBuilder()
                 .setName(type.name().substring("TYPE_".length()).toLowerCase(Locale.ROOT))
                 .setLabel(Label.LABEL_OPTIONAL)
@@ -107,7 +111,7 @@ final class EveryType {
                 .build();
     }
 
-    private static FieldDescriptorProto named(Type kind, String fullName) {
+    private static FieldDescriptorProto named(FieldDescriptorProto.Type kind, String fullName) {
         return scalar(kind).toBuilder()
                 .setName(fullName.substring(fullName.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT))
                 .setTypeName("." + fullName)
@@ -133,7 +137,7 @@ final class EveryType {
         entry.getOptionsBuilder().setMapEntry(true);
         add(entry, "", key).setName("key");
         add(entry, "", value).setName("value");
-        add(message, "", named(Type.TYPE_MESSAGE, "every.Every." + entryName))
+        add(message, "", named(TYPE_MESSAGE, "every.Every." + entryName))
                 .setName(prefix + name)
                 .setLabel(Label.LABEL_REPEATED);
     }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -51,6 +52,18 @@ final class JsonDifferentialTest {
             {"@type":"x/google.protobuf.Value"} {"@type":"x/google.protobuf.Value","value":null} {"@type":"x/y.Z","a":1}
             """;
 
+    private static final Pattern KNOWN_DIFFERENCES = Pattern.compile(String.join(
+            "|",
+            // Python departs from the specification:
+            "(double|float|value)\":-0}", // it loses the sign
+            "(int|fixed)\\d+(value)?\":\"1(\\.0|e2)\"",
+            "(many|map)_nullvalue\":.*null",
+            "many_value\":null",
+            // The reference lists these:
+            "(duration|timestamp|fieldmask|\\w{3}value)\":\\{}",
+            "(color|nullvalue)\":\"1(\\.0|e2)\"",
+            "fieldmask\":\".*_"));
+
     @TempDir
     private Path directory;
 
@@ -58,7 +71,10 @@ final class JsonDifferentialTest {
     static void requirePython() throws Exception {
         assumeTrue(
                 Files.isExecutable(Path.of(PYTHON))
-                        && new ProcessBuilder(PYTHON, "-c", "import google.protobuf").start().waitFor() == 0,
+                        && new ProcessBuilder(PYTHON, "-c", "import google.protobuf")
+                                        .start()
+                                        .waitFor()
+                                == 0,
                 "needs Debian's python3-protobuf");
     }
 
@@ -88,9 +104,13 @@ final class JsonDifferentialTest {
             String original = answers.next();
             String where = "repeat with -Ddsfm.seed=" + SEED + ": " + original;
             assertThat(List.of(parsed, printed)).as(where).noneMatch(answer -> answer.startsWith("error"));
-            assertThat(canonical(type, HexFormat.of().parseHex(parsed))).as(where).isEqualTo(hex(message));
+            assertThat(canonical(type, HexFormat.of().parseHex(parsed)))
+                    .as(where)
+                    .isEqualTo(hex(message));
             for (String text : List.of(printed, original)) {
-                assertThat(canonical(type, json.parse(type, text, Integer.MAX_VALUE))).as(where).isEqualTo(hex(message));
+                assertThat(canonical(type, json.parse(type, text, Integer.MAX_VALUE)))
+                        .as(where)
+                        .isEqualTo(hex(message));
             }
             assertThat(includes(JsonSyntax.parse(json.format(type, message)), JsonSyntax.parse(original)))
                     .as(where)
@@ -108,6 +128,9 @@ final class JsonDifferentialTest {
         for (FieldDescriptor field : type.getFields()) {
             for (String value : VALUES.strip().split("\\s+", -1)) {
                 String text = "{\"" + field.getName() + "\":" + value + "}";
+                if (KNOWN_DIFFERENCES.matcher(text).find()) {
+                    continue;
+                }
                 try {
                     meanings.add(canonical(type, json.parse(type, text, Integer.MAX_VALUE)));
                     texts.add(text);
@@ -124,8 +147,7 @@ final class JsonDifferentialTest {
         for (int i = 0; i < texts.size(); i++) {
             String answer = answers.next();
             if (answer.startsWith("error")
-                    ? !isOnlyOurs(texts.get(i))
-                    : !canonical(type, HexFormat.of().parseHex(answer)).equals(meanings.get(i))) {
+                    || !canonical(type, HexFormat.of().parseHex(answer)).equals(meanings.get(i))) {
                 differences.add(texts.get(i) + ": ours=" + meanings.get(i) + ", Python's=" + answer);
             }
         }
@@ -133,14 +155,11 @@ final class JsonDifferentialTest {
         assertThat(differences).isEmpty();
     }
 
-    private static boolean isOnlyOurs(String text) {
-        return false;
-    }
-
     /** Whether our JSON has all of the standard's. It may have more members, and numbers that are not quoted. */
     private static boolean includes(JsonElement ours, JsonElement standard) {
         if (ours instanceof JsonObject object && standard instanceof JsonObject other) {
-            return other.keySet().stream().allMatch(name -> object.has(name) && includes(object.get(name), other.get(name)));
+            return other.keySet().stream()
+                    .allMatch(name -> object.has(name) && includes(object.get(name), other.get(name)));
         }
         if (ours instanceof JsonArray array && standard instanceof JsonArray other) {
             return array.size() == other.size()
@@ -161,7 +180,9 @@ final class JsonDifferentialTest {
             Files.copy(in, script);
         }
         String file = hex(type.getFile().toProto().toByteArray());
-        Path input = Files.write(directory.resolve("input"), Stream.concat(Stream.of(file), commands.stream()).toList());
+        Path input = Files.write(
+                directory.resolve("input"),
+                Stream.concat(Stream.of(file), commands.stream()).toList());
         Process python = new ProcessBuilder(PYTHON, "-W", "ignore", script.toString())
                 .redirectInput(input.toFile())
                 .redirectErrorStream(true)

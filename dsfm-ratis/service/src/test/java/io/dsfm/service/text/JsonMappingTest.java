@@ -168,7 +168,8 @@ final class JsonMappingTest {
         String text = "{\"@type\": \"type.googleapis.com/google.protobuf." + rest;
         Descriptor any = Any.getDescriptor();
 
-        assertThat(WITHOUT_IMPORTS.format(any, WITHOUT_IMPORTS.parse(any, text, 9))).isEqualTo(text);
+        assertThat(WITHOUT_IMPORTS.format(any, WITHOUT_IMPORTS.parse(any, text, 9)))
+                .isEqualTo(text);
     }
 
     @Test
@@ -179,20 +180,34 @@ final class JsonMappingTest {
         assertThat(WITHOUT_IMPORTS.parse(any, struct.formatted("{\"b\": 1, \"a\": 2}"), 9))
                 .isEqualTo(WITHOUT_IMPORTS.parse(any, struct.formatted("{\"a\": 2, \"b\": 1}"), 9));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> WITHOUT_IMPORTS.parse(any, struct.formatted("{\"a\":".repeat(40) + 1 + "}".repeat(40)), 99))
+                .isThrownBy(() ->
+                        WITHOUT_IMPORTS.parse(any, struct.formatted("{\"a\":".repeat(40) + 1 + "}".repeat(40)), 99))
                 .withMessageContaining("nested");
     }
 
     static Stream<Arguments> valuesWithoutAForm() {
-        Any opaque = Any.newBuilder().setValue(ByteString.copyFrom(new byte[] {8})).buildPartial();
+        Any opaque =
+                Any.newBuilder().setValue(ByteString.copyFrom(new byte[] {8})).buildPartial();
         return Stream.of(
-                Arguments.of(Timestamp.newBuilder().setNanos(-1).build(), "{\"seconds\": 0, \"nanos\": -1}", "Timestamp"),
-                Arguments.of(Duration.newBuilder().setSeconds(1).setNanos(-1).build(), "{\"seconds\": 1, \"nanos\": -1}", "Duration"),
-                Arguments.of(FieldMask.newBuilder().addPaths("zipCode").build(), "{\"paths\": [\"zipCode\"]}", "zipCode"),
+                Arguments.of(
+                        Timestamp.newBuilder().setNanos(-1).build(), "{\"seconds\": 0, \"nanos\": -1}", "Timestamp"),
+                Arguments.of(
+                        Duration.newBuilder().setSeconds(1).setNanos(-1).build(),
+                        "{\"seconds\": 1, \"nanos\": -1}",
+                        "Duration"),
+                Arguments.of(
+                        FieldMask.newBuilder().addPaths("zipCode").build(), "{\"paths\": [\"zipCode\"]}", "zipCode"),
                 Arguments.of(FieldMask.newBuilder().addPaths("line_1").build(), "{\"paths\": [\"line_1\"]}", "line_1"),
-                Arguments.of(Structs.of("a", Values.of(1), "b", Values.of(Double.NaN)), "{\"a\": 1, \"b\": \"NaN\"}", "NaN"),
-                Arguments.of(opaque.toBuilder().setTypeUrl("x/y.Z").build(), "{\"@type\": \"x/y.Z\", \"@unknown\": \"08\"}", "x/y.Z has an unknown type; import"),
-                Arguments.of(opaque.toBuilder().setTypeUrl("x/google.protobuf.Empty").build(), "{\"@type\": \"x/google.protobuf.Empty\", \"@unknown\": \"08\"}", "malformed"));
+                Arguments.of(
+                        Structs.of("a", Values.of(1), "b", Values.of(Double.NaN)), "{\"a\": 1, \"b\": \"NaN\"}", "NaN"),
+                Arguments.of(
+                        opaque.toBuilder().setTypeUrl("x/y.Z").build(),
+                        "{\"@type\": \"x/y.Z\", \"@unknown\": \"08\"}",
+                        "x/y.Z has an unknown type; import"),
+                Arguments.of(
+                        opaque.toBuilder().setTypeUrl("x/google.protobuf.Empty").build(),
+                        "{\"@type\": \"x/google.protobuf.Empty\", \"@unknown\": \"08\"}",
+                        "malformed"));
     }
 
     @ParameterizedTest
@@ -201,7 +216,8 @@ final class JsonMappingTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> JSON.format(message.getDescriptorForType(), message.toByteArray()))
                 .withMessageContaining(problem);
-        assertThat(JsonSyntax.format(new MessagePrinter(name -> null).print(message))).isEqualTo(shown);
+        assertThat(JsonSyntax.format(new MessagePrinter(name -> null).print(message)))
+                .isEqualTo(shown);
     }
 
     @Test
@@ -214,7 +230,8 @@ final class JsonMappingTest {
 
     private static String echo(String field, String value) throws Exception {
         byte[] message = JSON.parse(EVERY, "{\"" + field + "\": " + value + "}", 100);
-        var shown = JsonSyntax.parse(JSON.format(EVERY, message)).getAsJsonObject().get(field);
+        var shown =
+                JsonSyntax.parse(JSON.format(EVERY, message)).getAsJsonObject().get(field);
         return shown == null ? "absent" : JsonSyntax.format(shown);
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import com.google.protobuf.util.Structs;
+import com.google.protobuf.util.Values;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.fixture.Account;
@@ -223,6 +225,17 @@ final class JsonTextTest {
                 .containsAllEntriesOf(Map.of("numbers", List.of(-1), "ratio", 0.1, "big_number", 5L, "real", "NaN"));
         assertThatThrownBy(() -> SHAPES.parseEventType("Wid"))
                 .hasMessageEndingWith("accepted: Narrow, Wide, 0 to 65535");
+    }
+
+    @Test
+    void theFieldsOfAnEventKeepWholeNumbersWhole() {
+        byte[] event = envelope(
+                "shapes.Wide",
+                Wide.newBuilder()
+                        .setFree(Structs.of("order", Values.of(12345678), "rate", Values.of(0.5)))
+                        .build());
+
+        assertThat(SHAPES.eventFields(0, view(event))).containsEntry("free", Map.of("order", 12345678L, "rate", 0.5));
     }
 
     @Test

@@ -17,11 +17,31 @@ import java.util.Random;
 final class RandomMessages {
 
     private static final List<String> TEXTS = List.of(
-            "", "a", "@type", "value", "null", "1", "NaN", "Zoë <&'=>", "\ud83d\ude00", "\"\\/\n\t\0\u007f\u2028\u202e");
+            "",
+            "a",
+            "@type",
+            "value",
+            "null",
+            "1",
+            "NaN",
+            "Zoë <&'=>",
+            "\ud83d\ude00",
+            "\"\\/\n\t\0\u007f\u2028\u202e");
     private static final List<Long> INTEGERS = List.of(
             0L, 1L, -1L, (1L << 31) - 1, 1L << 31, (1L << 53) - 1, (1L << 53) + 1, Long.MIN_VALUE, Long.MAX_VALUE);
     private static final List<Double> REALS = List.of(
-            0.0, -0.0, 3.0, 0.1, 12345678.0, 0x1p53, 0x1p63, -0x1p63, 1e21, Double.MIN_VALUE, Double.MAX_VALUE, Double.NaN);
+            0.0,
+            -0.0,
+            3.0,
+            0.1,
+            12345678.0,
+            0x1p53,
+            0x1p63,
+            -0x1p63,
+            1e21,
+            Double.MIN_VALUE,
+            Double.MAX_VALUE,
+            Double.NaN);
     private static final long SECONDS_MIN = -62_135_596_800L;
     private static final long SECONDS_MAX = 253_402_300_799L;
     private static final long DURATION_MAX = 315_576_000_000L;
@@ -47,7 +67,8 @@ final class RandomMessages {
         return switch (type.getName()) {
             case "Timestamp" ->
                 Timestamp.newBuilder()
-                        .setSeconds(pick(List.of(-1L, SECONDS_MIN, SECONDS_MAX, random.nextLong(SECONDS_MIN, SECONDS_MAX))))
+                        .setSeconds(
+                                pick(List.of(-1L, SECONDS_MIN, SECONDS_MAX, random.nextLong(SECONDS_MIN, SECONDS_MAX))))
                         .setNanos(nanos)
                         .build();
             case "Duration" ->
@@ -57,7 +78,8 @@ final class RandomMessages {
                         .build();
             case "FieldMask" ->
                 FieldMask.newBuilder()
-                        .addAllPaths(List.of("a", "zip_code.first_part", "line2").subList(0, random.nextInt(4)))
+                        .addAllPaths(
+                                List.of("a", "zip_code.first_part", "line2").subList(0, random.nextInt(4)))
                         .build();
             case "Any" -> levels < 0 ? Any.getDefaultInstance() : Any.pack(next(pick(packable), levels - 1));
             case "Value" -> freeForm(type, levels);
@@ -83,6 +105,9 @@ final class RandomMessages {
         if (!field.isRepeated()) {
             message.setField(field, value(field, levels));
             return;
+        }
+        if (field.getName().endsWith("_nullvalue")) {
+            return; // Python cannot read the nulls that it writes in a list or map
         }
         for (int left = 1 + random.nextInt(2); left > 0; left--) {
             message.addRepeatedField(field, field.isMapField() ? entry(field, levels) : value(field, levels));

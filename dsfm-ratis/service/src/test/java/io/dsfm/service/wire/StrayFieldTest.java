@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
@@ -11,7 +12,6 @@ import io.dsfm.service.fixture.Shapes.Narrow;
 import io.dsfm.service.fixture.Shapes.Wide;
 import io.dsfm.service.fixture.Shapes2.Old;
 import io.dsfm.service.schema.Sketch;
-import com.google.protobuf.DynamicMessage;
 import java.util.HexFormat;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,8 @@ final class StrayFieldTest {
     @Test
     void aMessageWithoutItsRequiredFieldIsDroppedFromARowButNeverFromAHandlersMessage() throws Exception {
         Message outer = DynamicMessage.getDefaultInstance(
-                Sketch.of("message Outer: int32 id 1, Inner inner 2", "message Inner: required int32 id 1").message("Outer"));
+                Sketch.of("message Outer: int32 id 1, Inner inner 2", "message Inner: required int32 id 1")
+                        .message("Outer"));
         Message incomplete = outer.getParserForType().parsePartialFrom(hex("0a00 1200"));
 
         assertThat(rewritten(outer, hex("0801 1200"))).isEqualTo(hex("0801"));
@@ -80,13 +81,17 @@ final class StrayFieldTest {
             }
             Narrow child = Narrow.newBuilder()
                     .setText("kept")
-                    .setUnknownFields(UnknownFieldSet.newBuilder().addField(number, stray.build()).build())
+                    .setUnknownFields(UnknownFieldSet.newBuilder()
+                            .addField(number, stray.build())
+                            .build())
                     .build();
             byte[] stored = Canonical.encode(child.toBuilder().setChild(child).build());
 
             Wide row = Wide.parseFrom(rewritten(Wide.getDefaultInstance(), stored));
 
-            assertThat(row.getText() + row.getChild().getText()).as("seed %d", seed).isEqualTo("keptkept");
+            assertThat(row.getText() + row.getChild().getText())
+                    .as("seed %d", seed)
+                    .isEqualTo("keptkept");
         }
     }
 

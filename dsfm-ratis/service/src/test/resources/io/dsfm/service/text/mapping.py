@@ -9,7 +9,7 @@ from google.protobuf import any_pb2, duration_pb2, empty_pb2, field_mask_pb2, st
 from google.protobuf import descriptor_pool, json_format, message_factory
 
 pool = descriptor_pool.Default()
-pool.AddSerializedFile(bytes.fromhex(sys.stdin.readline()))
+pool.AddSerializedFile(bytes.fromhex(sys.stdin.buffer.readline().decode()))
 descriptor = pool.FindMessageTypeByName("every.Every")
 if hasattr(message_factory, "GetMessageClass"):
     Every = message_factory.GetMessageClass(descriptor)

@@ -11,9 +11,11 @@ import java.util.function.BiConsumer;
  * @param response the encoded response message; empty unless the code is OK
  * @param fate whether the call was executed
  * @param sequence the sequence of the call's input, or {@link #NO_SEQUENCE}
+ * @param index the index of the log entry that executed a service's command, or 0
  * @param isTooLarge whether the request exceeds a size limit; overload has the same code, but is temporary
  */
-public record Answer(Status.Code code, String message, byte[] response, Fate fate, long sequence, boolean isTooLarge) {
+public record Answer(
+        Status.Code code, String message, byte[] response, Fate fate, long sequence, long index, boolean isTooLarge) {
 
     /** The sequence of a query, and of a call that is not known to have been executed. */
     public static final long NO_SEQUENCE = 0;
@@ -25,27 +27,33 @@ public record Answer(Status.Code code, String message, byte[] response, Fate fat
 
     /** Returns the answer to a call that succeeded. */
     public static Answer ok(byte[] response, long sequence) {
-        return new Answer(Status.Code.OK, "", response, Fate.EXECUTED, sequence, false);
+        return new Answer(Status.Code.OK, "", response, Fate.EXECUTED, sequence, 0, false);
     }
 
     /** Returns the answer to a call that was executed and failed, for example because its handler rejected it. */
     public static Answer rejected(Status.Code code, String message, long sequence) {
-        return new Answer(code, message, NO_RESPONSE, Fate.EXECUTED, sequence, false);
+        return new Answer(code, message, NO_RESPONSE, Fate.EXECUTED, sequence, 0, false);
     }
 
     /** Returns the answer to a call that was not executed and never will be. */
     public static Answer notExecuted(Status.Code code, String message) {
-        return new Answer(code, message, NO_RESPONSE, Fate.NOT_EXECUTED, NO_SEQUENCE, false);
+        return new Answer(code, message, NO_RESPONSE, Fate.NOT_EXECUTED, NO_SEQUENCE, 0, false);
     }
 
     /** Returns the answer to a request that no retry can get past a size limit. */
     public static Answer tooLarge(String message) {
-        return new Answer(Status.Code.RESOURCE_EXHAUSTED, message, NO_RESPONSE, Fate.NOT_EXECUTED, NO_SEQUENCE, true);
+        return new Answer(
+                Status.Code.RESOURCE_EXHAUSTED, message, NO_RESPONSE, Fate.NOT_EXECUTED, NO_SEQUENCE, 0, true);
     }
 
     /** Returns the answer to a call that may have been executed. */
     public static Answer unknown(Status.Code code, String message) {
-        return new Answer(code, message, NO_RESPONSE, Fate.UNKNOWN, NO_SEQUENCE, false);
+        return new Answer(code, message, NO_RESPONSE, Fate.UNKNOWN, NO_SEQUENCE, 0, false);
+    }
+
+    /** Returns a copy with the index of the entry that executed the call. */
+    public Answer withIndex(long value) {
+        return new Answer(code, message, response, fate, sequence, value, isTooLarge);
     }
 
     /** Whether the call succeeded. */

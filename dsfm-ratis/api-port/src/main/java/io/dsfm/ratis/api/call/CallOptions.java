@@ -44,6 +44,11 @@ public record CallOptions(
                 caller, key == null ? null : key(key), release == null ? null : release(release), timeout);
     }
 
+    /** Returns a copy with this time until the deadline. */
+    public CallOptions withTimeout(@Nullable Duration value) {
+        return new CallOptions(caller, key, release, value);
+    }
+
     private static @Nullable String single(String name, Function<String, List<String>> headers) throws Refusal {
         List<String> values = headers.apply(name);
         if (values.size() > 1) {

@@ -2,6 +2,8 @@ package io.dsfm.ratis.api.call;
 
 import io.grpc.Status;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,26 @@ public interface Methods {
         return new Refusal(
                 Status.Code.UNIMPLEMENTED,
                 "unknown method: " + Refusal.quote(fullName) + ", accepted: " + String.join(", ", names()));
+    }
+
+    /** Returns the command as the version that executed a log entry declares it; null if that is not another version. */
+    default @Nullable UnaryMethod findAt(String fullName, long index) {
+        return null;
+    }
+
+    /**
+     * Returns a call's final answer. If the active version's schema is why the call was refused, and another version has
+     * executed its idempotency key, it repeats the call with that version's method, which gets the first result.
+     *
+     * @param answer the answer under the active version
+     * @param repeat runs on any thread, and must not block
+     */
+    default CompletableFuture<Answer> orFirstResult(
+            Answer answer,
+            String fullName,
+            CallOptions options,
+            Function<UnaryMethod, CompletableFuture<Answer>> repeat) {
+        return CompletableFuture.completedFuture(answer);
     }
 
     /** Counts a finished call in the port's metrics. A protocol reports each call once, including those it refuses. */

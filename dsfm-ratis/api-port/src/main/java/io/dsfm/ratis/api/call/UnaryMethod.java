@@ -1,6 +1,7 @@
 package io.dsfm.ratis.api.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.dsfm.service.text.JsonMessages;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -12,6 +13,9 @@ public interface UnaryMethod {
 
     /** Returns the method's name and message types. */
     MethodDescriptor descriptor();
+
+    /** Returns the converter for the JSON of its messages. */
+    JsonMessages json();
 
     /**
      * Checks the caller's rights and the request's size and nesting, and then runs the call. Never blocks.

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -83,10 +84,11 @@ final class UnaryHandler implements ServerCallHandler<byte[], byte[]> {
             throws Refusal {
         String name = call.getMethodDescriptor().getFullMethodName();
         UnaryMethod method = methods.find(name);
-        if (method == null) {
+        if (method == null && values(headers, CallOptions.KEY_HEADER).isEmpty()) {
             throw methods.unknown(name);
         }
-        CallOptions options = CallOptions.parse(caller(call), header -> values(headers, header), timeout());
+        Deadline deadline = Context.current().getDeadline();
+        CallOptions options = CallOptions.parse(caller(call), header -> values(headers, header), timeout(deadline));
         Admission.Permit permit = admission.tryAdmit();
         if (permit == null) {
             throw admission.tooManyCalls();
@@ -96,7 +98,14 @@ final class UnaryHandler implements ServerCallHandler<byte[], byte[]> {
                 throw permit.tooManyBytes(request.length);
             }
         }
-        method.call(request, options).thenAccept(answer -> {
+        CompletableFuture<Answer> attempt = method == null
+                ? CompletableFuture.completedFuture(methods.unknown(name).answer())
+                : method.call(request, options);
+        if (options.key() != null) {
+            attempt = attempt.thenCompose(answer -> methods.orFirstResult(
+                    answer, name, options, earlier -> earlier.call(request, options.withTimeout(timeout(deadline)))));
+        }
+        attempt.thenAccept(answer -> {
             permit.close();
             answer(call, answer, startNanos);
         });
@@ -119,8 +128,7 @@ final class UnaryHandler implements ServerCallHandler<byte[], byte[]> {
         return values;
     }
 
-    private static @Nullable Duration timeout() {
-        Deadline deadline = Context.current().getDeadline();
+    private static @Nullable Duration timeout(@Nullable Deadline deadline) {
         return deadline == null ? null : Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
     }
 }

@@ -17,9 +17,8 @@ public record RequestSize(int bytesMax) {
     /** Refuses a request that is known to have at least the given size. */
     public void require(long sizeBytes) throws Refusal {
         if (sizeBytes > bytesMax) {
-            throw Refusal.tooLarge(
-                    "request too large: at least " + sizeBytes + " bytes, accepted: up to " + bytesMax
-                            + "; send less, or raise limits.input-bytes");
+            throw Refusal.tooLarge("request too large: at least " + sizeBytes + " bytes, accepted: up to " + bytesMax
+                    + "; send less, or raise limits.input-bytes");
         }
     }
 

@@ -55,12 +55,17 @@ public record JsonApi(
     public JsonCall begin(RequestHead head, Caller caller) throws Refused {
         try {
             head.requireNoWebPage();
-            UnaryMethod method = method(head);
+            String name = methodName(head);
+            UnaryMethod method = methods.find(name);
+            if (method == null && head.headers().apply(CallOptions.KEY_HEADER).isEmpty()) {
+                Refusal unknown = methods.unknown(name);
+                throw new Refused(refuse(unknown, Responses.statusOfCall(unknown.answer())));
+            }
             ContentType type = contentType(head);
             requireVersion(head.header("connect-protocol-version"));
             boolean isGzip = isGzip(head.header("content-encoding"));
             CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")));
-            JsonCall call = new JsonCall(this, method, type, isGzip, options);
+            JsonCall call = new JsonCall(this, name, method, type, isGzip, options);
             call.size().require(head.contentLength());
             return call;
         } catch (Refusal e) {
@@ -80,7 +85,7 @@ public record JsonApi(
         return Responses.error(answer, status);
     }
 
-    private UnaryMethod method(RequestHead head) throws Refusal, Refused {
+    private String methodName(RequestHead head) throws Refusal, Refused {
         if (!head.method().equals("POST")) {
             Refusal refusal = new Refusal(
                     Status.Code.UNIMPLEMENTED,
@@ -93,16 +98,7 @@ public record JsonApi(
             throw invalid("unexpected query string: " + Refusal.quote(target) + "; send the fields in the body");
         }
         int scheme = target.startsWith("/") ? -1 : target.indexOf("://"); // a request to a proxy has the whole URL
-        String name = target.substring(target.indexOf('/', scheme < 0 ? 0 : scheme + "://".length()) + 1);
-        UnaryMethod method = methods.find(name);
-        if (method != null) {
-            return method;
-        }
-        Refusal unknown = methods.unknown(name);
-        if (unknown.answer().code() == Status.Code.UNIMPLEMENTED) {
-            throw new Refused(refuse(unknown, Responses.NOT_FOUND));
-        }
-        throw unknown;
+        return target.substring(target.indexOf('/', scheme < 0 ? 0 : scheme + "://".length()) + 1);
     }
 
     private ContentType contentType(RequestHead head) throws Refused {

@@ -10,9 +10,10 @@ import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.http.RequestSize;
 import io.dsfm.ratis.api.http.Response;
-import io.dsfm.service.text.JsonMessages;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -32,20 +33,30 @@ public final class JsonCall {
     private static final int BYTES_PER_VALUE = 8;
 
     private final JsonApi api;
-    private final UnaryMethod method;
+    private final String name;
+    /** Null if the active version lacks the method. The call then has a key, which another version may have executed. */
+    private final @Nullable UnaryMethod method;
+
     private final ContentType type;
     private final boolean isGzip;
     private final CallOptions options;
-    private final JsonMessages messages;
     private final long startNanos = System.nanoTime();
+    /** The method of the latest attempt. */
+    private @Nullable UnaryMethod called;
 
-    JsonCall(JsonApi api, UnaryMethod method, ContentType type, boolean isGzip, CallOptions options) {
+    JsonCall(
+            JsonApi api,
+            String name,
+            @Nullable UnaryMethod method,
+            ContentType type,
+            boolean isGzip,
+            CallOptions options) {
         this.api = api;
+        this.name = name;
         this.method = method;
         this.type = type;
         this.isGzip = isGzip;
         this.options = options;
-        this.messages = new JsonMessages(method.descriptor().getFile());
     }
 
     /** Returns the limit of the body. */
@@ -75,8 +86,7 @@ public final class JsonCall {
      */
     public void run(byte[] body, Executor eventLoop, Consumer<Response> respond) {
         // A health check is answered immediately. Under overload it must still be, or a probe would remove the node.
-        boolean isProbe =
-                method.descriptor().getService().getFullName().equals("grpc.health.v1.Health") && isInline(body);
+        boolean isProbe = name.startsWith("grpc.health.v1.Health/") && isInline(body);
         Admission.Permit permit = (isProbe ? new Admission(1, Integer.MAX_VALUE) : api.admission()).tryAdmit();
         if (permit == null) {
             respond.accept(api.refuse(api.admission().tooManyCalls()));
@@ -111,21 +121,37 @@ public final class JsonCall {
         }
 
         private void forward(byte[] body) {
+            CompletableFuture<Answer> attempt = method == null
+                    ? CompletableFuture.completedFuture(
+                            api.methods().unknown(name).answer())
+                    : attempt(method, body);
+            if (options.key() != null) {
+                attempt = attempt.thenCompose(
+                        answer -> api.methods().orFirstResult(answer, name, options, earlier -> repeat(earlier, body)));
+            }
+            attempt.thenAccept(this::onAnswer);
+        }
+
+        private CompletableFuture<Answer> repeat(UnaryMethod earlier, byte[] body) {
+            return CompletableFuture.completedFuture(earlier)
+                    .thenComposeAsync(target -> attempt(target, body), api.worker());
+        }
+
+        private CompletableFuture<Answer> attempt(UnaryMethod target, byte[] body) {
+            called = target;
             try {
                 requireTimeLeft();
-                byte[] request = decode(body);
+                byte[] request = decode(target, body);
                 int moreBytes = Math.max(0, request.length - body.length);
                 if (!permit.tryReserve(moreBytes)) {
                     throw permit.tooManyBytes(moreBytes);
                 }
-                method.call(
-                                request,
-                                new CallOptions(options.caller(), options.key(), options.release(), requireTimeLeft()))
-                        .thenAccept(this::onAnswer);
+                return target.call(request, options.withTimeout(requireTimeLeft()));
             } catch (Refusal e) {
-                onAnswer(e.answer());
+                return CompletableFuture.completedFuture(e.answer());
             } catch (RuntimeException e) {
-                onAnswer(Answer.unknown(Status.Code.INTERNAL, "the API port failed: " + e));
+                return CompletableFuture.completedFuture(
+                        Answer.unknown(Status.Code.INTERNAL, "the API port failed: " + e));
             }
         }
 
@@ -161,14 +187,14 @@ public final class JsonCall {
         return !isGzip && (!type.isJson() || body.length <= INLINE_BYTES_MAX);
     }
 
-    private byte[] decode(byte[] body) throws Refusal {
+    private byte[] decode(UnaryMethod target, byte[] body) throws Refusal {
         byte[] plain = isGzip && body.length > 0 ? size().gunzip(body, 0) : body;
         if (!type.isJson()) {
             return plain;
         }
         try {
-            return messages.parse(
-                    method.descriptor().getInputType(), type.text(plain), size().bytesMax() / BYTES_PER_VALUE);
+            return target.json()
+                    .parse(target.descriptor().getInputType(), type.text(plain), size().bytesMax() / BYTES_PER_VALUE);
         } catch (IllegalArgumentException e) {
             throw new Refusal(Status.Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
         }
@@ -176,18 +202,24 @@ public final class JsonCall {
 
     private Response encode(Answer answer) {
         if (!answer.isOk()) {
-            return Responses.error(answer);
+            return Responses.error(answer, Responses.statusOfCall(answer));
         }
         if (!type.isJson()) {
             return Responses.success(answer, ContentType.PROTO, answer.response());
         }
         try {
-            String json = messages.format(method.descriptor().getOutputType(), answer.response());
+            // A retry shows the first result with the fields of the version that produced it.
+            UnaryMethod earlier = options.key() == null || answer.index() == 0
+                    ? null
+                    : api.methods().findAt(name, answer.index());
+            UnaryMethod source = earlier != null ? earlier : Objects.requireNonNull(called);
+            String json = source.json().format(source.descriptor().getOutputType(), answer.response());
             return Responses.success(answer, ContentType.JSON, (json + "\n").getBytes(UTF_8));
         } catch (InvalidProtocolBufferException | RuntimeException e) {
             return Responses.error(Answer.rejected(
                     Status.Code.INTERNAL,
-                    "the call succeeded, but its response cannot be shown as JSON: " + e.getMessage(),
+                    "the call succeeded, but its response cannot be shown as JSON, only in binary Protobuf: "
+                            + e.getMessage(),
                     answer.sequence()));
         }
     }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.api.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.Fate;
 import io.dsfm.ratis.api.http.Response;
 import io.dsfm.service.text.JsonMessages;
 import io.grpc.Status;
@@ -13,7 +14,7 @@ import java.util.Map;
 /** Writes answers as the Connect protocol's responses. */
 public final class Responses {
 
-    static final int NOT_FOUND = 404;
+    private static final int NOT_FOUND = 404;
     static final int METHOD_NOT_ALLOWED = 405;
     static final int UNSUPPORTED_MEDIA_TYPE = 415;
 
@@ -48,6 +49,12 @@ public final class Responses {
         headers.put("content-type", contentType);
         answer.forEachHeader(headers::put);
         return headers;
+    }
+
+    /** Like {@link #status}, for a call whose head is valid. An unknown method is then the only refusal with its code. */
+    static int statusOfCall(Answer answer) {
+        boolean isUnknownMethod = answer.code() == Status.Code.UNIMPLEMENTED && answer.fate() == Fate.NOT_EXECUTED;
+        return isUnknownMethod ? NOT_FOUND : status(answer);
     }
 
     static int status(Answer answer) {

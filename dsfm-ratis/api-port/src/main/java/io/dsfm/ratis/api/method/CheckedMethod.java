@@ -5,15 +5,20 @@ import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
+import io.dsfm.service.text.JsonMessages;
 import io.grpc.Status.Code;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns whatever a method's body throws into an answer, so that its caller always releases the call's permit. */
-record CheckedMethod(MethodDescriptor descriptor, Body body) implements UnaryMethod {
+record CheckedMethod(MethodDescriptor descriptor, JsonMessages json, Body body) implements UnaryMethod {
 
     private static final Logger LOG = LoggerFactory.getLogger(CheckedMethod.class);
+
+    CheckedMethod(MethodDescriptor descriptor, Body body) {
+        this(descriptor, new JsonMessages(descriptor.getFile()), body);
+    }
 
     /** What a method does. */
     interface Body {

@@ -26,9 +26,8 @@ public final class Checks {
     static void requireSize(ApiHost host, int sizeBytes) throws Refusal {
         int limitBytes = host.config().limits().inputBytes();
         if (sizeBytes > limitBytes) {
-            throw Refusal.tooLarge(
-                    "request too large: inputBytes=" + sizeBytes + ", accepted: up to limits.input-bytes="
-                            + limitBytes);
+            throw Refusal.tooLarge("request too large: inputBytes=" + sizeBytes
+                    + ", accepted: up to limits.input-bytes=" + limitBytes);
         }
     }
 

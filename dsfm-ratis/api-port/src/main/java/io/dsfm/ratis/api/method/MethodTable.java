@@ -1,19 +1,28 @@
 package io.dsfm.ratis.api.method;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.CallOptions;
+import io.dsfm.ratis.api.call.Fate;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.service.schema.Schema;
+import io.dsfm.service.text.JsonMessages;
 import io.grpc.Status.Code;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +43,9 @@ public final class MethodTable implements Methods {
     private final ObjLongConsumer<Answer> metrics;
     private final Health health;
     private final List<UnaryMethod> builtIn = new ArrayList<>();
+    /** By the identity of the encoded schema. */
+    private final Map<byte[], Version> earlier = Collections.synchronizedMap(new IdentityHashMap<>());
+
     private volatile Version version;
 
     /** What one schema provides. */
@@ -102,6 +114,49 @@ public final class MethodTable implements Methods {
     }
 
     @Override
+    public @Nullable UnaryMethod findAt(String fullName, long index) {
+        byte[] encoded = host.earlierSchemaAt(index);
+        if (encoded == null) {
+            return null;
+        }
+        UnaryMethod method =
+                earlier.computeIfAbsent(encoded, this::build).byName().get(fullName);
+        return method == null || builtIn.contains(method) || Schema.isQuery(method.descriptor()) ? null : method;
+    }
+
+    @Override
+    public CompletableFuture<Answer> orFirstResult(
+            Answer answer,
+            String fullName,
+            CallOptions options,
+            Function<UnaryMethod, CompletableFuture<Answer>> repeat) {
+        boolean isMisfit = answer.code() == Code.INVALID_ARGUMENT || answer.code() == Code.UNIMPLEMENTED;
+        if (options.key() == null || answer.fate() != Fate.NOT_EXECUTED || !isMisfit) {
+            return completedFuture(answer);
+        }
+        // Only a known key may be forwarded: the active version would execute a new call without the fields it lacks.
+        return host.indexOfKey(options.caller().keyOwner(), options.key())
+                .thenCompose(index -> {
+                    UnaryMethod method = index == 0 ? null : findAt(fullName, index);
+                    return method == null
+                            ? completedFuture(answer)
+                            : repeat.apply(method).thenApply(MethodTable::orKeyReused);
+                })
+                .exceptionally(failure -> Answer.notExecuted(
+                        Code.UNAVAILABLE,
+                        "this node cannot tell yet whether another version executed the call, retry on another node: "
+                                + answer.message()));
+    }
+
+    /** A request that does not fit the version that executed its key is not the first one, whatever else is wrong. */
+    private static Answer orKeyReused(Answer answer) {
+        return answer.fate() == Fate.NOT_EXECUTED && answer.code() == Code.INVALID_ARGUMENT
+                ? Answer.notExecuted(
+                        answer.code(), "the idempotency key was already used for a different request; use a new key")
+                : answer;
+    }
+
+    @Override
     public void onAnswered(Answer answer, long elapsedNanos) {
         metrics.accept(answer, elapsedNanos);
     }
@@ -123,8 +178,9 @@ public final class MethodTable implements Methods {
         Schema schema = decode(encoded);
         List<UnaryMethod> methods = new ArrayList<>();
         if (schema != null) {
+            JsonMessages json = new JsonMessages(schema);
             for (MethodDescriptor method : schema.service().getMethods()) {
-                methods.add(new CheckedMethod(method, new ServiceMethod(host, forwarder, method)));
+                methods.add(new CheckedMethod(method, json, new ServiceMethod(host, forwarder, method)));
             }
         }
         methods.addAll(builtIn);

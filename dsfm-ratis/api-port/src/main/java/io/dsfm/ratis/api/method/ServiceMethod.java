@@ -44,7 +44,10 @@ final class ServiceMethod implements CheckedMethod.Body {
         Checks.requireSize(host, input.length);
         return isQuery
                 ? forwarder.query(input, options, answer -> answer(answer, Answer.NO_SEQUENCE))
-                : forwarder.submit(input, options, result -> answer(result.reply(), result.sequence()));
+                : forwarder.submit(
+                        input,
+                        options,
+                        result -> answer(result.reply(), result.sequence()).withIndex(result.index()));
     }
 
     private static Answer answer(byte[] bytes, long sequence) {

@@ -16,6 +16,7 @@ import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.tls.NodeTls;
+import io.dsfm.service.text.JsonMessages;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -125,6 +126,11 @@ final class EchoPort implements Methods, UnaryMethod, AutoCloseable {
     @Override
     public Descriptors.MethodDescriptor descriptor() {
         return EchoProto.getDescriptor().getServices().get(0).getMethods().get(0);
+    }
+
+    @Override
+    public JsonMessages json() {
+        return new JsonMessages(EchoProto.getDescriptor());
     }
 
     @Override

@@ -73,6 +73,15 @@ final class JsonApiTest {
     }
 
     @Test
+    void aResponseThatJsonCannotShowIsAnErrorThatSaysTheCallWasExecuted() throws Exception {
+        Reply reply = post("{\"extra\": {\"@type\": \"x/other.Type\", \"@unknown\": \"0801\"}}");
+
+        assertThat(reply.status()).isEqualTo(500);
+        assertThat(reply.text()).contains("the call succeeded", "other.Type", "import");
+        assertThat(reply.headers()).containsEntry("dsfm-outcome", "executed").containsEntry("dsfm-sequence", "7");
+    }
+
+    @Test
     void acceptsBothSpellingsAndKeepsAllDigits() throws Exception {
         post("{\"bigNumber\": 9007199254740993}").assertEchoes("\"big_number\": \"9007199254740993\"");
         post("{\"big_number\": \"-9223372036854775808\"}").assertEchoes("\"-9223372036854775808\"");

@@ -8,6 +8,7 @@ import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,23 @@ public interface ApiHost {
     /** Whether the group may run another version than that of {@link #schema}, because this node has not caught up. */
     default boolean isSchemaInDoubt() {
         return false;
+    }
+
+    /**
+     * The schema of the version that executed a committed log entry, always as the same array. Null if that is the active
+     * version, or if the node does not know it. Cheap.
+     */
+    default byte @Nullable [] earlierSchemaAt(long index) {
+        return null;
+    }
+
+    /**
+     * Finds the log entry that executed an idempotency key, in the node's own state.
+     *
+     * @return its index; 0 if the key is new, or if the node knows only one version. Fails if the node cannot tell
+     */
+    default CompletableFuture<Long> indexOfKey(String caller, String key) {
+        return CompletableFuture.completedFuture(0L);
     }
 
     /** Whether the node passes its readiness check. */
