@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -56,14 +57,15 @@ final class InjectedBugsTest {
                     .isZero();
         }
 
+        Pattern symptom = Pattern.compile(bug.symptom());
         String failure = "";
-        for (int attempt = 0; attempt < ATTEMPTS && !failure.contains(bug.symptom()); attempt++) {
+        for (int attempt = 0; attempt < ATTEMPTS && !symptom.matcher(failure).find(); attempt++) {
             failure = failureOf(bug);
         }
 
         assertThat(failure)
                 .as("the failure of %s with the bug %s", bug.test(), bug)
-                .contains(bug.symptom());
+                .containsPattern(symptom);
         System.out.println("progress: " + bug + " is caught by " + bug.test() + ": " + bug.symptom());
     }
 
