@@ -70,7 +70,9 @@ public final class ApplicationClassPath {
     public synchronized Optional<ClassLoader> loader() {
         if (loader == null && !entries.isEmpty()) {
             URL[] urls = entries.stream().map(ApplicationClassPath::url).toArray(URL[]::new);
-            loader = new ApplicationLoader(urls, ApplicationClassPath.class.getClassLoader());
+            ApplicationLoader created = new ApplicationLoader(urls, ApplicationClassPath.class.getClassLoader());
+            created.findTransformers();
+            loader = created;
         }
         return Optional.ofNullable(loader);
     }

@@ -48,6 +48,7 @@ public final class VariantJar implements StateMachineProvider {
         ContextLoader contextLoader = new ContextLoader(loader);
         boolean isFound = false;
         try {
+            loader.findTransformers();
             List<String> all = new ArrayList<>();
             VariantJar found = contextLoader.call(() -> find(loader, application, variant, all));
             if (found == null) {
