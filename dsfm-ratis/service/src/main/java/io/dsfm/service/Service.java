@@ -36,7 +36,8 @@ import java.lang.annotation.Target;
  * a snapshot. Take the time, ids and random numbers from the context, and do no I/O.
  *
  * <p>Failure: each call is a transaction. A {@link Rejection} undoes it. So does any other exception, which the node logs,
- * while the caller gets {@link Code#INTERNAL}. A {@link VirtualMachineError}, {@link LinkageError} or
+ * while the caller gets {@link Code#INTERNAL}. The same happens to a call that recurses without end, or exceeds
+ * {@link #steps} or {@link #memoryBytes}. Any other {@link VirtualMachineError}, a {@link LinkageError} or an
  * {@link java.io.IOError} may not occur on other nodes, and therefore stops the instance.
  */
 @Documented
@@ -71,4 +72,16 @@ public @interface Service {
      * must be at least as large, or the node does not start. Changing it requires a new {@link #version}.
      */
     int outputBytes() default 256 * 1024;
+
+    /**
+     * The work that one call may do, at least a million. A step is about one bytecode instruction, and the default takes up to
+     * a few seconds. A call that exceeds it fails. Changing it requires a new {@link #version}.
+     */
+    long steps() default 5_000_000_000L;
+
+    /**
+     * The memory that one call may allocate, including its garbage and the rows that it writes, at least 1 MiB. A call that
+     * exceeds it fails. Changing it requires a new {@link #version}.
+     */
+    long memoryBytes() default 128 << 20;
 }

@@ -71,6 +71,12 @@ final class LedgerJars {
         return build(1, proto, java);
     }
 
+    /** The sample, with these statements between a transfer's debit and its credit. */
+    Path withBug(String statements) throws IOException, InterruptedException {
+        String credit = "add(request.getTo(), request.getCents());";
+        return build(1, proto, replace(java, credit, statements + credit));
+    }
+
     /** Adds the guide's field, also to the reply of a transfer, and a method that moves an account to a new table. */
     Path second() throws IOException, InterruptedException {
         String messages = replace(secondProto(), "remaining_cents = 1;", "remaining_cents = 1; int64 changes = 2;");

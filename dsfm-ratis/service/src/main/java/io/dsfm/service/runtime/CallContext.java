@@ -2,6 +2,7 @@ package io.dsfm.service.runtime;
 
 import com.google.protobuf.Message;
 import io.dsfm.service.Context;
+import io.dsfm.service.meter.Meter;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.statemachine.Digest64;
@@ -43,6 +44,11 @@ final class CallContext implements Context {
         clientId = input.clientId();
         sequence = input.sequence();
         isReplay = input.isReplay();
+        restart();
+    }
+
+    /** Returns to the start of the input. */
+    void restart() {
         random.seed(Digest64.append(sequence, timestampNanos));
     }
 
@@ -88,7 +94,10 @@ final class CallContext implements Context {
         String name = Objects.requireNonNull(event, "the event is null")
                 .getDescriptorForType()
                 .getFullName();
-        effects.event(eventType(name), new Envelope(name, Canonical.encode(event)).encode());
+        int type = eventType(name);
+        byte[] bytes = new Envelope(name, Canonical.encode(event)).encode();
+        Meter.onRead(true, bytes.length); // even if it is too large, and the handler catches the rejection
+        effects.event(type, bytes);
     }
 
     @Override

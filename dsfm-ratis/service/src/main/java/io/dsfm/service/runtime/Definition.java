@@ -41,6 +41,8 @@ record Definition(
 
     private static final int OUTPUT_BYTES_MIN = 1024;
     private static final int OUTPUT_BYTES_MAX = 16 << 20;
+    private static final long STEPS_MIN = 1_000_000;
+    private static final long MEMORY_BYTES_MIN = 1 << 20;
 
     /** Checks a class, and throws an {@link IllegalArgumentException} that lists all its problems. */
     static Definition of(Class<?> type) {
@@ -118,6 +120,13 @@ record Definition(
         }
         if (service.version() < 1) {
             problems.add("invalid @Service attribute: version=" + service.version() + ", accepted: from 1");
+        }
+        if (service.steps() < STEPS_MIN) {
+            problems.add("invalid @Service attribute: steps=" + service.steps() + ", accepted: from " + STEPS_MIN);
+        }
+        if (service.memoryBytes() < MEMORY_BYTES_MIN) {
+            problems.add("invalid @Service attribute: memoryBytes=" + service.memoryBytes() + ", accepted: from "
+                    + MEMORY_BYTES_MIN);
         }
         if (service.outputBytes() < OUTPUT_BYTES_MIN || service.outputBytes() > OUTPUT_BYTES_MAX) {
             problems.add("invalid @Service attribute: outputBytes=" + service.outputBytes() + ", accepted: "

@@ -3,6 +3,9 @@ package io.dsfm.service.runtime;
 import com.google.protobuf.Message;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
+import io.dsfm.service.meter.Budget;
+import io.dsfm.service.meter.MeteredCall;
+import io.dsfm.service.meter.Overrun;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * the handler returns              commit; publish the reply, events and timer changes
  * it throws a Rejection            undo; reply with the rejection
+ * it exceeds its budget            undo; mark the output as failed; reply INTERNAL
  * it throws a JVM or storage error propagate, which stops the instance
  * it throws anything else          undo; mark the output as failed; reply INTERNAL
  * </pre>
@@ -33,6 +37,7 @@ final class Dispatcher {
     private final Effects effects;
     private final CallContext context;
     private final Failures failures;
+    private final Overruns overruns;
     private final Object service;
 
     Dispatcher(Definition definition, Rows rows) {
@@ -43,6 +48,7 @@ final class Dispatcher {
         this.effects = new Effects(outputBytesMax);
         this.context = new CallContext(definition, access, system, effects);
         this.failures = new Failures(definition.log(), outputBytesMax);
+        this.overruns = new Overruns(rows, definition.service());
         this.service = definition.newService(rows, access);
     }
 
@@ -66,7 +72,8 @@ final class Dispatcher {
                 reply = failures.unknownMethod(envelope.name());
             } else {
                 method = handler.name();
-                reply = respond(handler, envelope.body());
+                Message request = Canonical.parseRequest(handler.request(), envelope.body());
+                reply = respond(handler, callForInput(handler, request, envelope.body(), input));
             }
         } catch (Rejection rejection) {
             undo();
@@ -93,7 +100,7 @@ final class Dispatcher {
         context.onInput(input);
         rows.begin();
         try {
-            call(handler, Canonical.parseStored(handler.request(), timer.message()));
+            callForInput(handler, Canonical.parseStored(handler.request(), timer.message()), timer.message(), input);
             effects.requireRoomFor(0);
         } catch (Rejection rejection) {
             undo();
@@ -126,7 +133,7 @@ final class Dispatcher {
                         Code.INVALID_ARGUMENT,
                         "the method is a command, not a query: method=" + method + "; submit it as an input");
             }
-            return respond(handler, envelope.body());
+            return respond(handler, callForQuery(handler, envelope.body()));
         } catch (Rejection rejection) {
             rows.requireUsable();
             return failures.rejected(method, rejection);
@@ -145,22 +152,27 @@ final class Dispatcher {
             return catalog;
         }
         Migrator migrator = new Migrator(definition.schema(), catalog, rows, system);
-        access.enter(Access.Phase.MIGRATION);
-        try (migrator) {
-            migration.invoke(service, fromVersion, migrator);
+        try {
+            MeteredCall.runOnce("@Migration", overruns.ofMigration(), () -> {
+                access.enter(Access.Phase.MIGRATION);
+                try (migrator) {
+                    migrator.open();
+                    migration.invoke(service, fromVersion, migrator);
+                    return null;
+                } finally {
+                    access.leave();
+                }
+            });
         } catch (Throwable thrown) {
             Failures.throwIfFatal(thrown);
             rows.requireUsable();
             throw new IOException("the migration failed: fromVersion=" + fromVersion + ", cause=" + thrown, thrown);
-        } finally {
-            access.leave();
         }
         rows.requireUsable();
         return migrator.catalog();
     }
 
-    private byte[] respond(Handler handler, byte[] request) throws Throwable {
-        Message response = call(handler, Canonical.parseRequest(handler.request(), request));
+    private byte[] respond(Handler handler, @Nullable Message response) {
         if (response == null) {
             throw new IllegalStateException("the handler returned null: method=" + handler.name()
                     + "; return a response, or throw a Rejection");
@@ -168,6 +180,36 @@ final class Dispatcher {
         byte[] reply = Reply.ok(handler.name(), Canonical.encode(response)).encode();
         effects.requireRoomFor(reply.length);
         return reply;
+    }
+
+    private @Nullable Message callForInput(Handler handler, Message request, byte[] bytes, InputContext input)
+            throws Throwable {
+        Budget budget = overruns.ofInput(handler.name(), bytes, input.timestampNanos());
+        try {
+            return MeteredCall.run(handler.name(), budget, () -> call(handler, request), this::restart);
+        } catch (Overrun overrun) {
+            undo();
+            overruns.onInput(handler.name(), bytes, input.timestampNanos());
+            rows.commit(); // the caller's undo must not remove the record
+            rows.begin();
+            throw overrun;
+        }
+    }
+
+    private @Nullable Message callForQuery(Handler handler, byte[] bytes) throws Throwable {
+        Message request = Canonical.parseRequest(handler.request(), bytes);
+        try {
+            return MeteredCall.run(
+                    handler.name(), overruns.ofQuery(handler.name(), bytes), () -> call(handler, request), () -> {});
+        } catch (Overrun overrun) {
+            overruns.onQuery(handler.name(), bytes);
+            throw overrun;
+        }
+    }
+
+    private void restart() {
+        undo();
+        context.restart();
     }
 
     private @Nullable Message call(Handler handler, Message request) throws Throwable {

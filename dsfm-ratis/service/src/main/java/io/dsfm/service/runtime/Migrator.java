@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.dsfm.service.Keys;
 import io.dsfm.service.MigrationContext;
 import io.dsfm.service.Table;
+import io.dsfm.service.meter.Meter;
 import io.dsfm.service.schema.Catalog;
 import io.dsfm.service.schema.Schema;
 import java.io.IOException;
@@ -31,6 +32,10 @@ final class Migrator implements MigrationContext, AutoCloseable {
         this.catalog = Catalog.decode(catalog);
         this.rows = rows;
         this.system = system;
+    }
+
+    /** Makes this context usable on the calling thread. */
+    void open() {
         access.enter(Access.Phase.MIGRATION);
     }
 
@@ -61,6 +66,7 @@ final class Migrator implements MigrationContext, AutoCloseable {
         for (List<byte[]> batch = next(table, from); !batch.isEmpty(); batch = next(table, from)) {
             for (int i = 0; i < batch.size(); i += 2) {
                 from = batch.get(i);
+                Meter.onWrite(0);
                 rows.put(table, from, null);
             }
         }

@@ -3,6 +3,7 @@ package io.dsfm.service.runtime;
 import com.google.protobuf.Message;
 import io.dsfm.service.Row;
 import io.dsfm.service.Scan;
+import io.dsfm.service.meter.Meter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -56,6 +57,7 @@ final class RangeScan<K, V extends Message> implements Scan<K, V> {
 
     @Override
     public Iterator<Row<K, V>> iterator() {
+        Meter.onRead(false, from.length); // a seek
         return new Steps();
     }
 

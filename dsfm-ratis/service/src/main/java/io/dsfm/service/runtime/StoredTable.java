@@ -9,6 +9,7 @@ import io.dsfm.service.Rejection;
 import io.dsfm.service.Row;
 import io.dsfm.service.Scan;
 import io.dsfm.service.Table;
+import io.dsfm.service.meter.Meter;
 import io.dsfm.service.schema.Schema.TableType;
 import io.dsfm.service.wire.Canonical;
 import java.util.Arrays;
@@ -78,6 +79,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
         requireSize("key", keyBytes, KEY_BYTES_MAX);
         byte[] valueBytes = Canonical.encode(value);
         requireSize("row", valueBytes, ROW_BYTES_MAX);
+        Meter.onWrite(keyBytes.length + valueBytes.length);
         rows.put(slot, keyBytes, valueBytes);
     }
 
@@ -85,6 +87,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     public boolean delete(K key) {
         access.requireWrite(slot.name());
         byte[] keyBytes = keys.encode(key);
+        Meter.onWrite(keyBytes.length);
         return keyBytes.length <= KEY_BYTES_MAX && rows.put(slot, keyBytes, null) != null;
     }
 
@@ -132,6 +135,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     }
 
     Row<K, V> row(byte[] key, byte[] value) {
+        Meter.onRead(true, key.length + value.length);
         return new Row<>(keys.decode(key), parse(value));
     }
 
@@ -143,7 +147,9 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     private byte @Nullable [] read(K key) {
         access.requireRead(slot.name());
         byte[] keyBytes = keys.encode(key);
-        return keyBytes.length > KEY_BYTES_MAX ? null : rows.get(slot, keyBytes);
+        byte[] value = keyBytes.length > KEY_BYTES_MAX ? null : rows.get(slot, keyBytes);
+        Meter.onRead(false, keyBytes.length + (value == null ? 0 : value.length));
+        return value;
     }
 
     private V parse(byte[] value) {

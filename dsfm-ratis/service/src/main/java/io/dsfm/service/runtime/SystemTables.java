@@ -4,6 +4,7 @@ import io.dsfm.service.Code;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.Table;
+import io.dsfm.service.meter.Meter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -70,6 +71,7 @@ final class SystemTables {
                             + Table.ROW_BYTES_MAX);
         }
         long id = increment(TIMER_ID_KEY);
+        Meter.onWrite(message.length);
         rows.put(table, Keys.LONG.encode(id), message);
         return id;
     }
@@ -78,6 +80,7 @@ final class SystemTables {
     @Nullable
     Timer removeTimer(long id) {
         byte[] key = Keys.LONG.encode(id);
+        Meter.onWrite(key.length);
         for (Map.Entry<String, TableSlot> type : timers.entrySet()) {
             byte[] message = type.getValue().rowCount() == 0 ? null : rows.put(type.getValue(), key, null);
             if (message != null) {
@@ -88,6 +91,7 @@ final class SystemTables {
     }
 
     private long increment(byte[] key) {
+        Meter.onWrite(Long.BYTES);
         byte[] last = rows.get(ids, key);
         long next = last == null ? 1 : Keys.LONG.decode(last) + 1;
         rows.put(ids, key, Keys.LONG.encode(next));

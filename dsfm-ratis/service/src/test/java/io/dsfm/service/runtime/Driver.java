@@ -82,6 +82,7 @@ final class Driver implements AutoCloseable {
 
     final StateMachine machine;
     long sequence;
+    long nowNanos = NOW_NANOS;
     boolean isReplay;
 
     Driver(StateMachine machine) {
@@ -171,6 +172,6 @@ final class Driver implements AutoCloseable {
 
     private InputContext next(long clientId) {
         sequence++;
-        return new Input(sequence, sequence, NOW_NANOS, clientId, isReplay);
+        return new Input(sequence, sequence, nowNanos, clientId, isReplay);
     }
 }

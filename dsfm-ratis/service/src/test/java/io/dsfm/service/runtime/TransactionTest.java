@@ -126,7 +126,7 @@ class TransactionTest {
     }
 
     static Stream<Error> fatalErrors() {
-        return Stream.of(new InternalError(), new StackOverflowError(), new NoClassDefFoundError(), new IOError(null));
+        return Stream.of(new InternalError(), new OutOfMemoryError(), new NoClassDefFoundError(), new IOError(null));
     }
 
     @ParameterizedTest
