@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A list of numbers that inputs append to. A reply has the number, its place and the version that executed it, and a
@@ -22,6 +24,12 @@ import java.util.List;
 final class Journal implements StateMachine {
 
     static final String APPLICATION = "journal";
+    /** The place in the reply to a poison input, which is a negative number. */
+    static final int FAILED = -1;
+
+    /** How long a poison input runs until it has used up its budget. */
+    private static final Duration POISON_TIME = Duration.ofMillis(150);
+
     /** Makes a snapshot take more than one chunk. */
     private static final int PADDING_BYTES = 150 << 10;
 
@@ -79,10 +87,15 @@ final class Journal implements StateMachine {
         long number = input.getLong();
         outputs.reply(ByteBuffer.allocate(16)
                 .putLong(number)
-                .putInt(numbers.size())
+                .putInt(number < 0 ? FAILED : numbers.size())
                 .putInt(version)
                 .array());
-        numbers.add(number);
+        if (number < 0) {
+            LockSupport.parkNanos(POISON_TIME.toNanos());
+            outputs.markFailed(new IllegalStateException("a poison input"));
+        } else {
+            numbers.add(number);
+        }
     }
 
     @Override

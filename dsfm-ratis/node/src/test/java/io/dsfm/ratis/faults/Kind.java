@@ -23,6 +23,7 @@ enum Kind {
     TIMEOUT_NOW,
     JOIN_POLL,
     JOIN_REPLY,
+    FALLBACK_POLL,
     SNAPSHOT_CHUNK,
     SNAPSHOT_END,
     OPEN_SESSION,
@@ -40,6 +41,7 @@ enum Kind {
     private static final byte POLL = 3;
     private static final byte POLL_REPLY = 6;
     private static final byte FOUNDERS = 55;
+    private static final byte FALLBACK_REQUEST = 3;
     private static final int POLL_ID_OFFSET = 49;
     private static final int JOIN_BIT = 0x40;
 
@@ -88,7 +90,8 @@ enum Kind {
                 InstallSnapshotRequestProto.parseFrom(body).getSnapshotChunk().getDone()
                         ? SNAPSHOT_END
                         : SNAPSHOT_CHUNK;
-            case PROGRESS -> message.part() == Part.ONE_WAY ? ofProgress(body) : OTHER;
+            case PROGRESS ->
+                message.part() == Part.ONE_WAY ? ofProgress(body) : body[0] == FALLBACK_REQUEST ? FALLBACK_POLL : OTHER;
             case READ_INDEX -> OTHER;
         };
     }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.faults;
 
 import static io.dsfm.ratis.faults.Kind.ACTIVATION;
 import static io.dsfm.ratis.faults.Kind.CONFIGURATION;
+import static io.dsfm.ratis.faults.Kind.FALLBACK_POLL;
 import static io.dsfm.ratis.faults.Kind.INPUTS;
 import static io.dsfm.ratis.faults.Kind.JOINT;
 import static io.dsfm.ratis.faults.Kind.JOIN_POLL;
@@ -194,6 +195,13 @@ enum Protocol {
         @Override
         Runnable prepare(Stage stage) {
             return () -> stage.operator.activate(2);
+        }
+    },
+    /** An input fails on every node after a while, and the nodes agree on its fallback. A write waits behind it. */
+    POISON(1, 5, INPUTS, FALLBACK_POLL) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return () -> CompletableFuture.allOf(stage.poison(), stage.write()).join();
         }
     },
     /** A client takes over a session, while its predecessor still submits under the same request numbers. */

@@ -140,6 +140,16 @@ final class Stage implements AutoCloseable {
         return history.write(input -> client.submit(input).thenApply(Result::reply));
     }
 
+    /** Submits an input on which every node fails. The future fails unless the reply says so. */
+    CompletableFuture<?> poison() {
+        return writer.submit(Journal.input(-1)).thenAccept(result -> {
+            Journal.Reply reply = Journal.Reply.of(result.reply());
+            if (reply.number() != -1 || reply.place() != Journal.FAILED) {
+                throw new AssertionError("a reply belongs to another request: " + reply);
+            }
+        });
+    }
+
     /** Writes, and waits until the input is on a majority's disks. */
     void commit() {
         Operator.require(
