@@ -46,6 +46,10 @@
         </dependency>
         <dependency>
             <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-service</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
             <artifactId>dsfm-statemachine-api</artifactId>
         </dependency>
         <dependency>
@@ -108,6 +112,10 @@
 
     <build>
         <plugins>
+            <plugin>
+                <groupId>io.github.ascopes</groupId>
+                <artifactId>protobuf-maven-plugin</artifactId>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>

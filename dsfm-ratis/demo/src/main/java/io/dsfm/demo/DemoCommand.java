@@ -193,7 +193,7 @@ final class DemoCommand implements Callable<Integer> {
         @Option(
                 names = "--poison",
                 description =
-                        "Submit orders that make one variant throw, hang and return a wrong fill. Then submit the first of them to plain Ratis with that variant.")
+                        "Submit orders that make one variant throw, hang and return a wrong fill. Then submit the first of them to plain Ratis with that variant. Last, send an endless loop to a service with one implementation.")
         private boolean isPoison;
 
         @Option(
@@ -221,9 +221,12 @@ final class DemoCommand implements Callable<Integer> {
         private boolean isUpgrade;
 
         DemoReport run(DemoContext context) throws IOException, InterruptedException, CommandException {
-            if (isPoison || isDiverge) {
-                return FaultDrill.run(
-                        context, isPoison ? List.of(InjectedFault.values()) : List.of(InjectedFault.FILLS_WRONGLY));
+            if (isPoison) {
+                DemoReport variants = FaultDrill.run(context, List.of(InjectedFault.values()));
+                return variants.passed() ? LoopDrill.run(context, variants) : variants;
+            }
+            if (isDiverge) {
+                return FaultDrill.run(context, List.of(InjectedFault.FILLS_WRONGLY));
             }
             if (isUpgrade) {
                 return UpgradeDrill.run(context);

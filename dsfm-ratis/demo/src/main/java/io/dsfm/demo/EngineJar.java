@@ -10,15 +10,20 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Builds the jar of an engine version: the engine's classes, the provider's package, and its service entry. */
+/** Builds the jars that the drills' nodes load. */
 public final class EngineJar {
 
     private EngineJar() {}
 
+    /** Writes an engine version: the engine's classes, the provider's package, and its service entry. */
     public static Path write(Path jar, Class<? extends StateMachineProvider> provider) throws IOException {
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
             out.putNextEntry(new JarEntry("META-INF/services/" + StateMachineProvider.class.getName()));
@@ -26,6 +31,23 @@ public final class EngineJar {
             copyPackageOf(MatchingApplication.class, out);
             copyPackageOf(FaultyEngine.class, out); // the buggy build wraps it
             copyPackageOf(provider, out);
+        }
+        return jar;
+    }
+
+    /** Writes a service's package, with a manifest that refers to the jars of the given library classes. */
+    static Path writeService(Path jar, Class<?> service, List<Class<?>> libraries) throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        String classPath = libraries.stream()
+                .map(type ->
+                        type.getProtectionDomain().getCodeSource().getLocation().toString())
+                .collect(Collectors.joining(" "));
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, classPath);
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest)) {
+            out.putNextEntry(new JarEntry("META-INF/dsfm/services"));
+            out.write(service.getName().getBytes(StandardCharsets.UTF_8));
+            copyPackageOf(service, out);
         }
         return jar;
     }

@@ -24,7 +24,7 @@ final class DrillsIT {
     /** What differs in earnest: see docs/concepts/variants.md. */
     @ParameterizedTest
     @CsvSource({
-        "--poison, 3000, crashed the state machines of",
+        "--poison, 3000, crashed the state machines of.*one implementation survived an endless loop",
         "--diverge, 1500, detected a divergence at order 750",
         "--stall, 7000, with one instance per node",
         "--upgrade, 2000, the group runs version 3 instead of 2"
@@ -36,7 +36,7 @@ final class DrillsIT {
                 .execute(demonstration, "--orders=" + orders, "--rate=1000", "--html=" + html);
 
         assertThat(exitCode).isZero();
-        assertThat(Files.readString(html)).contains(said);
+        assertThat(Files.readString(html)).containsPattern("(?s)" + said);
     }
 
     @Test
