@@ -99,21 +99,21 @@ final class ClassArchiveIT {
     @Test
     void aTrainingThatFailsLeavesNoArchiveAndIsRepeatedByPrepareAlone() throws Exception {
         Path cache = elsewhere.resolve("failed");
-        // enough for the write buffer of one log, but not for the three of a training
+        // The training inherits the soft limit, which exceeds its own heap.
         Map<String, String> starved =
-                Map.of("DSFM_CACHE", cache.toString(), "DSFM_JAVA_OPTS", "-XX:MaxDirectMemorySize=64m");
+                Map.of("DSFM_CACHE", cache.toString(), "DSFM_JAVA_OPTS", "-Xmx2g -XX:SoftMaxHeapSize=2g");
 
         String config = "--config=" + config("failed");
 
         assertThat(startUntil(starved, config, NOT_MADE).output())
-                .containsSubsequence("serves clients", MAKING, "the warm-up failed");
+                .containsSubsequence("serves clients", MAKING, "SoftMaxHeapSize");
         assertThat(startUntil(starved, config, NOT_MADE).output())
                 .contains("an earlier attempt with these jars failed")
                 .doesNotContain(MAKING);
         Run failed = run(starved, home + "/bin/dsfm", "prepare", "--training=1s");
 
         assertThat(failed.exitCode()).as(failed.output()).isEqualTo(1);
-        assertThat(failed.output()).contains("the CDS archive could not be created", "the warm-up failed");
+        assertThat(failed.output()).contains("the CDS archive could not be created", "SoftMaxHeapSize");
         assertThat(cache).isDirectoryNotContaining("glob:**.classes");
     }
 

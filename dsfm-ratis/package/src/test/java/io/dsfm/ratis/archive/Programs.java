@@ -69,8 +69,9 @@ public final class Programs {
             }
             boolean hasEnded = process.waitFor(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             process.destroyForcibly();
-            assertThat(hasEnded).as(() -> command + " has not ended").isTrue();
-            return new Run(process.exitValue(), Files.readString(output));
+            String said = Files.readString(output);
+            assertThat(hasEnded).as("%s has not ended: %s", command, said).isTrue();
+            return new Run(process.exitValue(), said);
         } catch (IOException e) {
             return new Run(127, e.toString());
         } finally {
