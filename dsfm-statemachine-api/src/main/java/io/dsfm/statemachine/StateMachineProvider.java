@@ -1,5 +1,6 @@
 package io.dsfm.statemachine;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -78,6 +79,11 @@ public interface StateMachineProvider {
     /** Describes the application's messages to its other versions, in a format of its choice. Empty by default. */
     default byte[] schema() {
         return new byte[0];
+    }
+
+    /** Compares this build's {@link #schema} with that of a build that it replaces, which is not empty. */
+    default List<SchemaChange> changesFrom(byte[] earlierSchema) {
+        return List.of();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.dsfm.statemachine;
 
 import java.io.IOException;
+import java.util.List;
 
 /**
  * An optional capability of a {@link StateMachine}: passing its state to another version in the same JVM, without a
@@ -40,4 +41,12 @@ public interface Transferable {
      * Otherwise DSFM closes the other machine between two inputs, which must be quick and must not free the state.
      */
     void takeOver(int version, Object state) throws IOException;
+
+    /**
+     * Returns what an operator should know before this version continues with a state, such as data that it will never
+     * read. The state is this machine's own after a migration or conversion, and otherwise the other machine's.
+     */
+    default List<String> warnings(Object state) {
+        return List.of();
+    }
 }

@@ -109,8 +109,6 @@ final class ExportCommandIT {
         submit(TRANSFER.formatted(7));
         awaitRows(ROWS, TRANSFERRED.formatted(3, 5), TRANSFERRED.formatted(4, 7));
 
-        Files.copy(next, workspace.directory().resolve("next.jar"));
-        Files.move(workspace.directory().resolve("next.jar"), jar, StandardCopyOption.ATOMIC_MOVE);
         dsfm("activate 2 --despite-differences --deadline 2m --nodes " + address)
                 .finish();
         submit(TRANSFER.formatted(8));

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -103,6 +104,12 @@ final class LedgerJars {
         String code =
                 replace(secondJava(), "    public Ledger(", listings("java").get(1) + "    public Ledger(");
         return build(3, messages, code);
+    }
+
+    /** Builds the sample with edited sources. This replaces an earlier jar of that version. */
+    Path edited(int version, UnaryOperator<String> messages, UnaryOperator<String> code)
+            throws IOException, InterruptedException {
+        return build(version, messages.apply(proto), code.apply(java));
     }
 
     private String secondProto() throws IOException {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Switches the group to another version of the application, keeping all state.",
             "All nodes switch at the same input. Results do not pause if the new build also executes the active version, or takes over its state as a service does; otherwise they wait while the state is converted or migrated.",
-            "First, each reachable node that has to change builds tries the version without changing its state, one node at a time. Nothing changes unless a majority is reachable and every reachable node can switch. The switch is also refused if a shadow has found unintended differences or has compared nothing."
+            "First, each reachable node that has to change builds tries the version without changing its state, one node at a time. Nothing changes unless a majority is reachable and every reachable node can switch. The switch is also refused if a shadow has found unintended differences or has compared nothing, or if the version would break clients or consumers."
         })
 final class ActivateCommand extends GroupCommand {
 
@@ -40,6 +41,12 @@ final class ActivateCommand extends GroupCommand {
             description =
                     "Switch even if a shadow of this version has found unintended differences or has compared nothing.")
     private boolean isDespiteDifferences;
+
+    @Option(
+            names = "--allow-breaking-changes",
+            description =
+                    "Switch even if the version breaks clients or consumers, for example by renaming the service.")
+    private boolean allowsBreakingChanges;
 
     @Option(names = "--dry-run", description = "Try the version and report the expected pause, but do not switch.")
     private boolean isDryRun;
@@ -74,6 +81,7 @@ final class ActivateCommand extends GroupCommand {
             if (isDryRun && tried.stream().allMatch(ActivateCommand::hasNoProblem)) {
                 pause.describe().ifPresent(this::print);
             }
+            reportChanges(tried);
             requireReady(tried, voters(leader), reachable);
             print(compared(tried));
             if (!isDryRun && pause.isConversion()) {
@@ -91,6 +99,31 @@ final class ActivateCommand extends GroupCommand {
         }
         print(isDryRun ? "dry run: the group can run version " + version + "; nothing was changed" : activate());
         return ExitCode.OK.code();
+    }
+
+    /** Prints the warnings, and refuses breaking changes. Going back is never refused, since it is the way out. */
+    private void reportChanges(List<NodeAnswer<VersionTried>> tried) throws CommandException {
+        Set<String> breaking = new LinkedHashSet<>();
+        Set<String> warnings = new LinkedHashSet<>();
+        for (NodeAnswer<VersionTried> answer : tried) {
+            VersionTried result = answer.value();
+            if (result != null) {
+                boolean isAllowed = allowsBreakingChanges || version < result.getPresentVersion();
+                (isAllowed ? warnings : breaking).addAll(result.getBreakingChangesList());
+                warnings.addAll(result.getWarningsList());
+            }
+        }
+        for (String warning : warnings) {
+            printError("warning: " + warning);
+        }
+        if (!breaking.isEmpty()) {
+            String indent = System.lineSeparator() + "  ";
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "nothing was changed, because version " + version + " would break clients or consumers:" + indent
+                            + String.join(indent, breaking) + System.lineSeparator()
+                            + "Undo these changes, or add --allow-breaking-changes if nothing depends on them.");
+        }
     }
 
     private static boolean hasNoProblem(NodeAnswer<VersionTried> answer) {

@@ -205,15 +205,11 @@ final class NodeRequests {
         return anyStatus(group).getApplication();
     }
 
-    /** Returns the active version. It prefers the leader's answer, since a follower may not have switched yet. */
-    static int activeVersion(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
-        Request<Status> ofLeader =
-                client -> client.glance().thenApply(status -> status.getRole().equals("LEADER") ? status : null);
-        // A hung node must not use up the whole deadline.
-        Status leader = ask(group.nodes(), group, group.left().dividedBy(4).plusMillis(1), ofLeader, true)
-                .get(0)
-                .value();
-        return (leader == null ? anyStatus(group) : leader).getSpecificationVersion();
+    /** Returns only the first answer that has a value, or else all answers. */
+    static <T> List<NodeAnswer<T>> askUntilAnswered(
+            List<NodeAddress> nodes, GroupOptions group, Duration timeout, Request<T> request)
+            throws ConfigException, InterruptedException {
+        return ask(nodes, group, timeout, request, true);
     }
 
     /** Returns the status of any node, retrying until one answers or the deadline passes. */

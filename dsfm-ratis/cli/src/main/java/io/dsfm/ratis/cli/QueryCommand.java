@@ -42,7 +42,10 @@ final class QueryCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-        TextFormat format = text.requestFormat(group);
+        TextFormat format;
+        try (Formats formats = text.formats(group)) {
+            format = formats.active();
+        }
         byte[] query = parse(format);
         if (from != null) {
             DatedAnswer answer = ask(from, query);

@@ -10,20 +10,25 @@ import java.nio.ByteBuffer;
 /**
  * Formats a result as one line: tab-separated sequence, reply and events, or a JSON object.
  *
- * <p>Threading: immutable.
+ * <p>Threading: one thread at a time.
  */
 final class ResultText {
 
-    private final TextFormat format;
+    private final Formats formats;
     private final boolean json;
 
     ResultText(TextFormat format, boolean json) {
-        this.format = format;
+        this(Formats.of(format), json);
+    }
+
+    ResultText(Formats formats, boolean json) {
+        this.formats = formats;
         this.json = json;
     }
 
     String line(Result result) {
-        return json ? json(result).toString() : plain(result);
+        TextFormat format = formats.at(result.index());
+        return json ? json(result, format).toString() : plain(result, format);
     }
 
     /** Formats the line for an input that failed. */
@@ -36,14 +41,14 @@ final class ResultText {
     /** Formats the answer to a query, which may span several lines. */
     String answer(byte[] answer) {
         if (!json) {
-            return format.formatAnswer(ByteBuffer.wrap(answer));
+            return formats.active().formatAnswer(ByteBuffer.wrap(answer));
         }
         ObjectNode node = JsonNodeFactory.instance.objectNode();
-        new OutputJson(format).putAnswer(node, answer);
+        new OutputJson(formats.active()).putAnswer(node, answer);
         return node.toString();
     }
 
-    private String plain(Result result) {
+    private static String plain(Result result, TextFormat format) {
         StringBuilder line = new StringBuilder();
         line.append(result.sequence()).append('\t').append(format.formatReply(ByteBuffer.wrap(result.reply())));
         for (Result.Event event : result.events()) {
@@ -52,7 +57,7 @@ final class ResultText {
         return line.toString();
     }
 
-    private ObjectNode json(Result result) {
+    private static ObjectNode json(Result result, TextFormat format) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
                 .put("requestNumber", result.requestNumber())

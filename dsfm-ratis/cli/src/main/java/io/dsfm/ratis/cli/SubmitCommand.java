@@ -56,8 +56,12 @@ final class SubmitCommand extends GroupCommand {
     public Integer call() throws Exception {
         long id = clientId == null ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : clientId;
         options(id, group.deadline()); // validates the options before connecting
-        TextFormat format = text.requestFormat(group);
-        ResultText resultText = new ResultText(format, text.json());
+        try (Formats formats = text.formats(group)) {
+            return submit(id, formats.active(), new ResultText(formats, text.json()));
+        }
+    }
+
+    private int submit(long id, TextFormat format, ResultText resultText) throws Exception {
         boolean lines = words.equals(List.of(STANDARD_INPUT));
         byte[] input = lines ? new byte[0] : parse(format, String.join(" ", words));
 

@@ -4,9 +4,11 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,12 @@ public abstract class SubscriberCommand extends GroupCommand {
                 .group(group.group())
                 .groupId(group.groupId())
                 .tls(group.tls());
+    }
+
+    /** Returns the formats of a service's versions; {@code jars} is called only if the group does not know enough. */
+    protected final GroupFormats groupFormats(String application, Supplier<List<StateMachineProvider>> jars)
+            throws ConfigException {
+        return GroupFormats.of(group, application, jars);
     }
 
     /** Returns the instances in the file that {@code --config} names; empty without one. */

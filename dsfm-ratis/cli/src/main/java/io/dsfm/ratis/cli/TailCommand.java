@@ -5,7 +5,6 @@ import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
-import io.dsfm.statemachine.TextFormat;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,16 +87,20 @@ final class TailCommand extends GroupCommand {
         if (count != null && count < 1) {
             throw usageError("--count: found " + count + "; accepted: a number from 1");
         }
-        TextFormat format = text.resultFormat(group);
+        try (Formats formats = text.formats(group)) {
+            return tail(formats);
+        }
+    }
+
+    private int tail(Formats formats) throws Exception {
         StreamOptions options = StreamOptions.builder(group.addresses())
                 .group(group.group())
                 .groupId(group.groupId())
                 .from(from)
-                .filter(new ResultFilter(Set.copyOf(clients), eventTypes(format)))
+                .filter(new ResultFilter(Set.copyOf(clients), eventTypes(formats)))
                 .source(source)
                 .tls(group.tls())
                 .build();
-        TailText lines = new TailText(format, text.json(), !text.json() && Ansi.AUTO.enabled());
         group.left(); // starts the deadline
         try (ResultStream stream = ResultStream.open(options)) {
             OutputTarget target = raw == null ? null : OutputTarget.of(raw);
@@ -105,7 +108,7 @@ final class TailCommand extends GroupCommand {
                     target != null && target.isStandardOutput() ? new PrintWriter(Writer.nullWriter()) : out();
             try (OutputStream bytes =
                     target == null ? OutputStream.nullOutputStream() : new BufferedOutputStream(target.openInPlace())) {
-                return show(stream, lines, out, bytes).code();
+                return show(stream, formats, out, bytes).code();
             }
         } catch (IOException e) {
             throw new CommandException(ExitCode.FAILED, "the results cannot be written: file=" + raw + ", " + e, e);
@@ -114,8 +117,9 @@ final class TailCommand extends GroupCommand {
         }
     }
 
-    private ExitCode show(ResultStream stream, TailText lines, PrintWriter out, OutputStream bytes)
+    private ExitCode show(ResultStream stream, Formats formats, PrintWriter out, OutputStream bytes)
             throws IOException, InterruptedException, CommandException {
+        boolean isColoured = !text.json() && Ansi.AUTO.enabled();
         long left = count == null ? Long.MAX_VALUE : count;
         try {
             while (left > 0) {
@@ -130,7 +134,7 @@ final class TailCommand extends GroupCommand {
                     requireReached(stream);
                     continue;
                 }
-                out.println(lines.lines(result));
+                out.println(new TailText(formats.at(result.index()), text.json(), isColoured).lines(result));
                 bytes.write(result.encoded());
                 left--;
             }
@@ -181,11 +185,11 @@ final class TailCommand extends GroupCommand {
         };
     }
 
-    private Set<Integer> eventTypes(TextFormat format) {
+    private Set<Integer> eventTypes(Formats formats) throws CommandException {
         List<Integer> types = new ArrayList<>();
         for (String event : events) {
             try {
-                types.add(format.parseEventType(event.strip()));
+                types.add(formats.eventType(event.strip()));
             } catch (IllegalArgumentException e) {
                 throw usageError("--event: " + e.getMessage(), e);
             }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -41,38 +42,52 @@ final class TextOptions {
         return json;
     }
 
-    /** Finds the text format for requests and their replies, asking the group for its application if necessary. */
-    TextFormat requestFormat(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
-        return formats(group).get(0);
-    }
-
-    /** Like {@link #requestFormat}, for a stream of results that may come from several versions. */
-    TextFormat resultFormat(GroupOptions group) throws ConfigException, CommandException, InterruptedException {
-        List<TextFormat> formats = formats(group);
-        return formats.size() == 1 ? formats.get(0) : new VersionedResults(formats);
-    }
-
     /**
-     * Returns the formats, best first. Without a schema, the newest version's also covers older versions. Builds with a
-     * schema have one format per version, and a shadow's may be incompatible, so the active version comes first.
+     * Finds the text formats. A service's come from the group. Without a schema, the format of the newest jar also covers
+     * older versions.
      */
-    private List<TextFormat> formats(GroupOptions group)
-            throws ConfigException, CommandException, InterruptedException {
+    Formats formats(GroupOptions group) throws ConfigException, CommandException {
         if (hexadecimal) {
-            return List.of(TextFormat.HEXADECIMAL);
+            return Formats.of(TextFormat.HEXADECIMAL);
         }
-        List<StateMachineProvider> builds = builds(group);
-        StateMachineProvider newest = newest(builds);
-        if (builds.stream().allMatch(build -> build.specificationVersion() == newest.specificationVersion())
-                || newest.schema().length == 0) {
-            return List.of(newest.textFormat());
+        String name = application == null ? ofGroup(group) : application;
+        List<StateMachineProvider> builds;
+        try {
+            builds = builds(group, name);
+        } catch (CommandException noJar) {
+            return withoutJar(group, name, noJar);
         }
-        int active = NodeRequests.activeVersion(group);
-        return builds.stream()
-                .sorted(Comparator.comparing((StateMachineProvider build) -> build.specificationVersion() != active)
-                        .thenComparing(StateMachineProvider::specificationVersion, Comparator.reverseOrder()))
-                .map(StateMachineProvider::textFormat)
-                .toList();
+        if (newest(builds).schema().length == 0) {
+            return Formats.of(newest(builds).textFormat());
+        }
+        GroupFormats versions = GroupFormats.of(group, name, () -> builds);
+        try {
+            return new Formats(
+                    versions.active().orElseGet(() -> versions.known().get(0)), versions);
+        } catch (CommandException unreachable) {
+            return new Formats(versions.known().get(0), versions); // the request itself waits for the group
+        }
+    }
+
+    private Formats withoutJar(GroupOptions group, String name, CommandException noJar)
+            throws ConfigException, CommandException {
+        GroupFormats versions = GroupFormats.of(group, name, List::of);
+        Optional<TextFormat> active = Optional.empty();
+        try {
+            if (application == null && group.config() != null) {
+                NodeRequests.application(group); // waits for a node
+            }
+            active = versions.active();
+        } catch (CommandException unreachable) {
+            if (application == null) {
+                throw unreachable;
+            }
+        } finally {
+            if (active.isEmpty()) {
+                versions.close();
+            }
+        }
+        return new Formats(active.orElseThrow(() -> noJar), versions);
     }
 
     private static StateMachineProvider newest(List<StateMachineProvider> builds) {
@@ -80,8 +95,8 @@ final class TextOptions {
     }
 
     /** Returns the application's providers, at least one. */
-    private List<StateMachineProvider> builds(GroupOptions group) throws ConfigException, CommandException {
-        String name = application == null ? ofGroup(group) : application;
+    private List<StateMachineProvider> builds(GroupOptions group, String name)
+            throws ConfigException, CommandException {
         List<StateMachineProvider> providers = providers();
         NodeConfig config = group.config();
         if (config != null && config.application().equals(name)) {

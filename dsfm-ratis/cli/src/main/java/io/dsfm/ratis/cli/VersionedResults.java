@@ -8,10 +8,10 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Formats the results of several versions of a service. A result does not name its version, so this uses the first
+ * Formats a service's result if the group cannot tell which version produced it. This uses the first
  * format that knows all of its types and fields. It does not format requests.
  *
- * @param formats the active version's format, then the others
+ * @param formats the most likely first
  */
 record VersionedResults(List<TextFormat> formats) implements TextFormat {
 

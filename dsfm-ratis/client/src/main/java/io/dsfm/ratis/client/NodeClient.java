@@ -11,6 +11,7 @@ import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DifferencesRequest;
+import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Query;
@@ -22,6 +23,7 @@ import io.dsfm.ratis.proto.StatusRequest;
 import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.TransferRequest;
 import io.dsfm.ratis.proto.TryVersion;
+import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.tls.ClientTls;
@@ -202,6 +204,12 @@ public final class NodeClient implements AutoCloseable {
                 .thenApply(NodeFrame::getDifferences);
     }
 
+    /** Asks which application version executed which entries. The node's {@link #welcome} must say that it can tell. */
+    public CompletableFuture<VersionHistory> history(HistoryRequest request) {
+        return ask(id -> ClientFrame.newBuilder().setHistory(request.toBuilder().setCorrelationId(id)))
+                .thenApply(NodeFrame::getHistory);
+    }
+
     /** Checks whether this node could switch to another application version, by trying it on a copy of its state. */
     public CompletableFuture<VersionTried> tryVersion(int version) {
         return tryVersion(version, false);
@@ -372,6 +380,7 @@ public final class NodeClient implements AutoCloseable {
                 case SNAPSHOT_TAKEN -> complete(frame.getSnapshotTaken().getCorrelationId(), frame);
                 case BACKUP_PIECE -> complete(frame.getBackupPiece().getCorrelationId(), frame);
                 case DIFFERENCES -> complete(frame.getDifferences().getCorrelationId(), frame);
+                case HISTORY -> complete(frame.getHistory().getCorrelationId(), frame);
                 case VERSION_TRIED -> complete(frame.getVersionTried().getCorrelationId(), frame);
                 case ACTIVATED -> complete(frame.getActivated().getCorrelationId(), frame);
                 case TRANSFERRED -> complete(frame.getTransferred().getCorrelationId(), frame);

@@ -1,8 +1,10 @@
 package io.dsfm.ratis.config;
 
+import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
+import java.util.List;
 
 /**
  * A placeholder for a variant that an external command implements.
@@ -40,6 +42,11 @@ record ExternalVariant(String variant, StateMachineProvider model) implements St
     @Override
     public byte[] schema() {
         return model.schema();
+    }
+
+    @Override
+    public List<SchemaChange> changesFrom(byte[] earlierSchema) {
+        return model.changesFrom(earlierSchema);
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -163,6 +164,11 @@ public class JarMachine implements StateMachine, AutoCloseable {
         @Override
         public void takeOver(int version, Object state) throws IOException {
             contextLoader.run(() -> machine.takeOver(version, state));
+        }
+
+        @Override
+        public List<String> warnings(Object state) {
+            return contextLoader.call(() -> machine.warnings(state));
         }
     }
 }

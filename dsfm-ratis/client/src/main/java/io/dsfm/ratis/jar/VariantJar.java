@@ -1,5 +1,6 @@
 package io.dsfm.ratis.jar;
 
+import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
@@ -161,6 +162,11 @@ public final class VariantJar implements StateMachineProvider {
     @Override
     public byte[] schema() {
         return contextLoader.call(provider::schema);
+    }
+
+    @Override
+    public List<SchemaChange> changesFrom(byte[] earlierSchema) {
+        return contextLoader.call(() -> provider.changesFrom(earlierSchema));
     }
 
     @Override

@@ -7,6 +7,9 @@ import io.dsfm.export.ExportException;
 import io.dsfm.export.JsonEvent;
 import io.dsfm.export.SinkException;
 import io.dsfm.export.VersionCheck;
+import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cli.GroupFormats;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
@@ -21,17 +24,20 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
+import java.util.WeakHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts events with the application's text format, to the type names and fields that {@code dsfm tail} shows. Until
- * {@link #require} is called, and for events without fields, the JSON holds the bytes in base64.
+ * Converts events to the type names and fields that {@code dsfm tail} shows. A service's event is decoded with the
+ * group's schema of the version that emitted it. A low-level state machine, or a group of older nodes, needs the jar.
+ * Until {@link #require} is called, and for events without fields, the JSON holds the bytes in base64.
  *
  * <p>Threading: the exporter's thread.
  */
-final class ApplicationEvents implements EventFormat, VersionCheck {
+final class ApplicationEvents implements EventFormat, VersionCheck, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ApplicationEvents.class);
 
@@ -39,8 +45,17 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
 
     private final ObjectMapper mapper = new ObjectMapper();
     private final Builds builds;
-    /** The active version's format, followed for a service by those of its other versions. */
-    private List<Format> formats = List.of(new Format(TextFormat.HEXADECIMAL));
+    private final Group group;
+    private final Map<TextFormat, Map<Integer, String>> names = new WeakHashMap<>();
+
+    /** From the jars: the active version's format, followed for a service by those of its other versions. */
+    private List<TextFormat> ofJars = List.of(TextFormat.HEXADECIMAL);
+
+    /** Null while the jars' formats are used. */
+    private @Nullable GroupFormats ofGroup;
+
+    /** Whether the group has yet to say if it has the active version's schema. */
+    private boolean isUndecided;
 
     private boolean isService;
     private boolean hasWarned;
@@ -52,21 +67,61 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
         List<StateMachineProvider> load(String application) throws IOException;
     }
 
-    private record Format(TextFormat text, Map<Integer, String> names) {
+    /** Opens the group's formats; null to use only the jars. */
+    interface Group {
 
-        Format(TextFormat text) {
-            this(text, new HashMap<>());
-        }
+        @Nullable
+        GroupFormats open(String application, Supplier<List<StateMachineProvider>> jars) throws ConfigException;
     }
 
     private record Converted(String type, String json) {}
 
-    ApplicationEvents(Builds builds) {
+    ApplicationEvents(Builds builds, Group group) {
+        this.group = group;
         this.builds = builds;
     }
 
     @Override
     public void require(String name, int active) throws ExportException {
+        application = name;
+        version = active;
+        close();
+        try {
+            ofGroup = group.open(name, this::optionalJars);
+            decide();
+        } catch (ConfigException e) {
+            throw new ExportException(ExportException.Reason.INVALID, String.valueOf(e.getMessage()), e);
+        } catch (CommandException e) {
+            LOG.debug("cannot get the schema yet", e); // the first event tries again
+        }
+    }
+
+    private void decide() throws CommandException, ExportException {
+        isUndecided = true;
+        isService = ofGroup != null && ofGroup.active().isPresent();
+        if (!isService) {
+            close();
+            loadJars(application, version);
+        }
+        isUndecided = false;
+        LOG.info(
+                "loaded the application's events: application={}, activeVersion={}, from={}",
+                application,
+                version,
+                ofGroup == null ? "jar" : "group");
+    }
+
+    private List<StateMachineProvider> optionalJars() {
+        try {
+            return builds.load(application).stream()
+                    .filter(build -> build.application().equals(application))
+                    .toList();
+        } catch (IOException | ServiceConfigurationError | LinkageError e) {
+            return List.of();
+        }
+    }
+
+    private void loadJars(String name, int active) throws ExportException {
         List<StateMachineProvider> found;
         try {
             found = builds.load(name).stream()
@@ -86,37 +141,52 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
                             + "; put the current jar in DSFM_CLASSPATH and start again, or export raw bytes with --base64");
         }
         isService = found.get(0).schema().length > 0;
-        formats = found.stream()
+        ofJars = found.stream()
                 .sorted(Comparator.comparing(build -> isService && build.specificationVersion() != active))
                 .limit(isService ? found.size() : 1)
-                .map(build -> new Format(build.textFormat()))
+                .map(StateMachineProvider::textFormat)
                 .toList();
-        application = name;
-        version = active;
-        LOG.info("loaded the application's events: application={}, activeVersion={}", name, active);
     }
 
     @Override
     public List<JsonEvent> events(StreamResult result) throws SinkException {
+        if (result.events().isEmpty()) {
+            return List.of();
+        }
         try {
-            return convert(result);
-        } catch (LinkageError e) {
-            // A build has overwritten the jar before all of its classes were needed.
-            try {
-                require(application, version);
-            } catch (ExportException unusable) {
-                throw new SinkException(SinkException.Kind.PERMANENT, String.valueOf(unusable.getMessage()), e);
+            if (isUndecided) {
+                decide();
             }
-            return convert(result);
+            try {
+                return convert(result);
+            } catch (LinkageError e) {
+                // A build has overwritten the jar before all of its classes were needed.
+                require(application, version);
+                return convert(result);
+            }
+        } catch (CommandException e) {
+            throw new SinkException(
+                    SinkException.Kind.TRANSIENT, "cannot get the events' schema from the group: " + e.getMessage(), e);
+        } catch (ExportException e) {
+            throw new SinkException(SinkException.Kind.PERMANENT, String.valueOf(e.getMessage()), e);
         }
     }
 
-    private List<JsonEvent> convert(StreamResult result) throws SinkException {
+    @Override
+    public void close() {
+        if (ofGroup != null) {
+            ofGroup.close();
+            ofGroup = null;
+        }
+    }
+
+    private List<JsonEvent> convert(StreamResult result) throws SinkException, CommandException {
+        List<TextFormat> formats = ofGroup == null ? ofJars : ofGroup.at(result.index());
         List<JsonEvent> events = new ArrayList<>(result.events().size());
         Instant time = Instant.ofEpochSecond(0, result.timestampNanos());
         for (StreamResult.Event event : result.events()) {
             try {
-                Converted converted = convert(event, result.sequence());
+                Converted converted = convert(event, formats, result.sequence());
                 events.add(new JsonEvent(result.sequence(), events.size(), time, converted.type(), converted.json()));
             } catch (JsonProcessingException | RuntimeException e) {
                 throw new SinkException(
@@ -129,9 +199,10 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
         return events;
     }
 
-    private Converted convert(StreamResult.Event event, long sequence) throws JsonProcessingException {
+    private Converted convert(StreamResult.Event event, List<TextFormat> formats, long sequence)
+            throws JsonProcessingException {
         Converted partial = null;
-        for (Format format : formats) {
+        for (TextFormat format : formats) {
             Converted converted = convert(event, format);
             if (converted != null && !(isService && converted.json().contains(UNKNOWN_FIELDS))) {
                 return converted;
@@ -142,7 +213,7 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
         if (isService && !hasWarned) {
             hasWarned = true;
             LOG.warn(
-                    "an event has a type or fields that the jar does not declare, so their bytes are exported; this is logged once: sequence={}",
+                    "an event has a type or fields that its schema does not declare, so their bytes are exported; this is logged once: sequence={}",
                     sequence);
         }
         return partial != null
@@ -153,8 +224,8 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
     }
 
     /** Returns null if the format has no fields for the event. */
-    private @Nullable Converted convert(StreamResult.Event event, Format format) throws JsonProcessingException {
-        Map<String, Object> fields = format.text().eventFields(event.type(), ByteBuffer.wrap(event.payload()));
+    private @Nullable Converted convert(StreamResult.Event event, TextFormat format) throws JsonProcessingException {
+        Map<String, Object> fields = format.eventFields(event.type(), ByteBuffer.wrap(event.payload()));
         String name = name(event, format);
         if (isService && (fields.isEmpty() || name.contains("+"))) {
             // Only the text tells an empty message from an unknown one, and which of two messages with one type it is.
@@ -170,14 +241,14 @@ final class ApplicationEvents implements EventFormat, VersionCheck {
     }
 
     /** Splits a service's text for the event into its name and the rest. */
-    private static String[] words(StreamResult.Event event, Format format) {
-        return format.text()
-                .formatEvent(event.type(), ByteBuffer.wrap(event.payload()))
+    private static String[] words(StreamResult.Event event, TextFormat format) {
+        return format.formatEvent(event.type(), ByteBuffer.wrap(event.payload()))
                 .split(" ", 2);
     }
 
-    private static String name(StreamResult.Event event, Format format) {
-        return format.names().computeIfAbsent(event.type(), format.text()::formatEventType);
+    private String name(StreamResult.Event event, TextFormat format) {
+        return names.computeIfAbsent(format, key -> new HashMap<>())
+                .computeIfAbsent(event.type(), format::formatEventType);
     }
 
     /** UTF-8 cannot encode them, so a sink would store question marks. */

@@ -78,7 +78,7 @@ final class ExportCommand extends SubscriberCommand {
                     "Where a new export starts: a sequence (default: 1), or 'first' for the oldest retained result. Ignored once the sink has a position.")
     private @Nullable Long from;
 
-    @Option(names = "--base64", description = "Export the events' raw bytes, without the application's jar.")
+    @Option(names = "--base64", description = "Export the events' raw bytes instead of their fields.")
     private boolean isBase64;
 
     @Option(
@@ -105,7 +105,8 @@ final class ExportCommand extends SubscriberCommand {
                 .windowBytes(WINDOW_BYTES)
                 .build();
         List<InstanceProfile> instances = configuredInstances();
-        ApplicationEvents events = new ApplicationEvents(application -> builds(application, instances));
+        ApplicationEvents events =
+                new ApplicationEvents(application -> builds(application, instances), this::groupFormats);
         Sink sink;
         try {
             String password = Password.read(passwordFile, environment());
@@ -118,6 +119,7 @@ final class ExportCommand extends SubscriberCommand {
         HttpPort port = listen(sink, exporter);
         ExportShutdown shutdown = new ExportShutdown(exporter);
         try (port;
+                events;
                 shutdown) {
             stopUnlessStarted(exporter);
             exporter.run();

@@ -28,7 +28,7 @@ final class ApplicationEventsTest {
     private static final String B = "field { name: 'b' number: 2 type: TYPE_STRING }";
 
     private final List<StateMachineProvider> jar = new ArrayList<>();
-    private final ApplicationEvents events = new ApplicationEvents(application -> jar);
+    private final ApplicationEvents events = new ApplicationEvents(application -> jar, (application, jars) -> null);
 
     private record Build(int specificationVersion, TextFormat textFormat) implements StateMachineProvider {
 

@@ -44,6 +44,20 @@ public final class InputBatchCodec {
 
     private InputBatchCodec() {}
 
+    /**
+     * Returns the {@link Input.Activate} or {@link Input.Running} in an entry, or null. The leader writes them only as
+     * the first input, so the rest is not decoded.
+     */
+    public static @Nullable Input versionMarker(ByteBuffer entry) {
+        int at = entry.position() + HEADER_BYTES;
+        int left = entry.limit() - at;
+        if (left >= 9 && entry.get(at) == ACTIVATE) {
+            return new Input.Activate(entry.getInt(at + 1), entry.getInt(at + 5));
+        }
+        boolean isRunning = left >= 17 && entry.get(at) == KEEP_ALIVE && entry.getLong(at + 1) == NO_CLIENT;
+        return isRunning ? new Input.Running((int) entry.getLong(at + 9)) : null;
+    }
+
     /** Returns the encoded size of an input. */
     public static int sizeBytes(Input input) {
         return input instanceof Input.Submit submit

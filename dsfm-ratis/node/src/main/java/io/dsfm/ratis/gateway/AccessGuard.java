@@ -61,9 +61,9 @@ final class AccessGuard {
             case SUBSCRIBE -> Right.FOLLOW;
             case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE, BOOTSTRAP, STOP_NOTICE ->
                 Right.ADMINISTER;
-            // Every client may find the leader and read the status. Credit and unsubscribe apply to a subscription that
-            // was already authorized.
-            case HELLO, PING, STATUS, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;
+            // Every client may find the leader and read the status and schemas. Credit and unsubscribe apply to a
+            // subscription that was already authorized.
+            case HELLO, PING, STATUS, HISTORY, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;
         };
     }
 
@@ -116,6 +116,7 @@ final class AccessGuard {
             case BACKUP -> frame.getBackup().getCorrelationId();
             case MEMBER -> frame.getMember().getCorrelationId();
             case DIFFERENCES -> frame.getDifferences().getCorrelationId();
+            case HISTORY -> frame.getHistory().getCorrelationId();
             case TRY_VERSION -> frame.getTryVersion().getCorrelationId();
             case ACTIVATE -> frame.getActivate().getCorrelationId();
             case BOOTSTRAP -> frame.getBootstrap().getCorrelationId();

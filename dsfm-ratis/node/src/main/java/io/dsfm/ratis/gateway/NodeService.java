@@ -7,6 +7,7 @@ import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.proto.Differences;
+import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.OpenSession;
@@ -16,6 +17,7 @@ import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.Subscribe;
+import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
 import java.util.concurrent.CompletableFuture;
@@ -146,6 +148,11 @@ public interface NodeService {
     /** Returns the differences that the node's shadows have found. */
     default CompletableFuture<Differences> differences() {
         return CompletableFuture.completedFuture(Differences.getDefaultInstance());
+    }
+
+    /** Returns which application version executed which entries. */
+    default CompletableFuture<VersionHistory> history(HistoryRequest request) {
+        return CompletableFuture.completedFuture(VersionHistory.getDefaultInstance());
     }
 
     /** Checks whether the node could switch to another version of the application. */

@@ -101,6 +101,14 @@ final class RequestAdapter {
                         found -> NodeFrame.newBuilder()
                                 .setDifferences(found.toBuilder().setCorrelationId(id)));
             }
+            case HISTORY -> {
+                long id = frame.getHistory().getCorrelationId();
+                call(
+                        id,
+                        () -> node.history(frame.getHistory()),
+                        history -> NodeFrame.newBuilder()
+                                .setHistory(history.toBuilder().setCorrelationId(id)));
+            }
             case TRY_VERSION -> {
                 long id = frame.getTryVersion().getCorrelationId();
                 call(

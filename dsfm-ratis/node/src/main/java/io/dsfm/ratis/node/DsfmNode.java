@@ -167,8 +167,11 @@ public final class DsfmNode implements AutoCloseable {
         Gateway gateway = null;
         try {
             PermissionCheck.require(config);
+            VersionArchive archive =
+                    new VersionArchive(directory.path(), builds, RatisStarter.newestSnapshot(config, directory.path()));
+            archive.requireCompatibleJars(); // before anything in the directory changes
             StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network());
-            parts = new NodeParts(lifecycle, stored, builds, surroundings, removed, fatal);
+            parts = new NodeParts(lifecycle, stored, builds, archive, surroundings, removed, fatal);
             gateway = parts.start();
             parts.ports.openApi(parts, builds, gateway); // the node already votes and stores entries
             LOG.info(

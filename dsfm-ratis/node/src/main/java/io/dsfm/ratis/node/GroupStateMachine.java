@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.UncommittedTail;
@@ -37,6 +38,7 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that Ratis calls. It executes nothing itself, but passes each entry to {@link Execution} twice: on
@@ -60,7 +62,10 @@ final class GroupStateMachine extends BaseStateMachine {
         void onLeader(long term, boolean leads);
 
         /** The log continues after a snapshot, whose results are final even if it has not been restored yet. */
-        void onSnapshot(EntryId last);
+        void onSnapshot(SnapshotStore.Stored snapshot);
+
+        /** An entry is committed; {@code marker} is its {@link InputBatchCodec#versionMarker}. */
+        default void onApplied(long index, @Nullable Input marker) {}
 
         /** A committed configuration entry lists this node among its old or new members. */
         void onMember(EntryId entry);
@@ -205,7 +210,7 @@ final class GroupStateMachine extends BaseStateMachine {
 
     private void continueAfter(SnapshotStore.Stored stored) {
         hasApplied = true;
-        events.onSnapshot(stored.entry());
+        events.onSnapshot(stored);
         setLastAppliedTermIndex(TermIndex.valueOf(stored.term(), stored.index()));
     }
 
@@ -252,6 +257,10 @@ final class GroupStateMachine extends BaseStateMachine {
                 hasApplied = true;
                 events.onGroupId(identity(entry));
             }
+            events.onApplied(
+                    entry.getIndex(),
+                    InputBatchCodec.versionMarker(
+                            entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
             execution.onCommitted(new EntryId(entry.getTerm(), entry.getIndex()));
             execution.flushes().onCommitted(entry.getTerm());
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());

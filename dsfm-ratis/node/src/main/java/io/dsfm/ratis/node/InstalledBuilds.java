@@ -7,6 +7,7 @@ import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.version.Builds;
+import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -104,11 +105,7 @@ final class InstalledBuilds {
      * not have, or does not know yet, gets the schema of its data.
      */
     byte[] schema(int active) {
-        List<StateMachineProvider> able = ofInstances.stream()
-                .flatMap(List::stream)
-                .map(Build::provider)
-                .filter(provider -> Builds.executes(provider, active))
-                .toList();
+        List<StateMachineProvider> able = providers(active);
         if (able.isEmpty() && active != version) {
             return schema(version);
         }
@@ -117,6 +114,34 @@ final class InstalledBuilds {
                 .filter(schema -> schema.length > 0)
                 .findFirst()
                 .orElse(new byte[0]);
+    }
+
+    /** The providers that instances can run for a version. */
+    List<StateMachineProvider> providers(int executed) {
+        return ofInstances.stream()
+                .flatMap(List::stream)
+                .map(Build::provider)
+                .filter(provider -> Builds.executes(provider, executed))
+                .toList();
+    }
+
+    /** The version of the data and of each build, as far as they are installed. */
+    List<Integer> versions() {
+        return Stream.concat(
+                        Stream.of(version),
+                        ofInstances.stream().flatMap(List::stream).map(Build::version))
+                .distinct()
+                .filter(each -> !providers(each).isEmpty())
+                .toList();
+    }
+
+    /** How the builds of a version differ from an earlier schema. */
+    List<SchemaChange> changes(byte[] earlierSchema, int later) {
+        return providers(later).stream()
+                .filter(provider -> earlierSchema.length > 0)
+                .flatMap(provider -> provider.changesFrom(earlierSchema).stream())
+                .distinct()
+                .toList();
     }
 
     /** Chooses an instance's build of another version, given the shadows of that version. */

@@ -31,6 +31,7 @@ import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.proto.Differences;
+import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
@@ -43,6 +44,7 @@ import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;
+import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.wire.WireProtocol;
@@ -113,6 +115,7 @@ final class NodeBackend implements NodeService {
                 .setMaxFrameBytes(WireProtocol.clientFrameBytes(config.limits().inputBytes()))
                 .setMaxInputBytes(config.limits().inputBytes())
                 .setSupportsKeys(true)
+                .setSupportsHistory(true)
                 .setLeader(leader())
                 .addAllMembers(directory.all())
                 .build();
@@ -409,6 +412,11 @@ final class NodeBackend implements NodeService {
     public CompletableFuture<Differences> differences() {
         // Asynchronous, because it blocks until the shadows have reported.
         return CompletableFuture.supplyAsync(() -> shadows.differences(config.node()));
+    }
+
+    @Override
+    public CompletableFuture<VersionHistory> history(HistoryRequest request) {
+        return CompletableFuture.completedFuture(versions.history(request));
     }
 
     @Override

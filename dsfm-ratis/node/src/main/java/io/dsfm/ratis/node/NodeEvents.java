@@ -2,13 +2,18 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.Leader;
+import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.util.Daemon;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,8 +92,20 @@ final class NodeEvents implements GroupStateMachine.Listener {
     }
 
     @Override
-    public void onSnapshot(EntryId last) {
-        parts.recovery.learn(new Watermark(last.term(), last.index(), 0));
+    public void onSnapshot(SnapshotStore.Stored snapshot) {
+        parts.recovery.learn(new Watermark(snapshot.term(), snapshot.index(), 0));
+        int version;
+        try {
+            version = SnapshotFile.versionOf(snapshot.file());
+        } catch (IOException e) {
+            version = VersionSpans.UNKNOWN; // the restore reports an unreadable file
+        }
+        parts.archive.spans().onSnapshot(snapshot.index(), version);
+    }
+
+    @Override
+    public void onApplied(long index, @Nullable Input marker) {
+        parts.archive.spans().onApplied(index, marker);
     }
 
     @Override

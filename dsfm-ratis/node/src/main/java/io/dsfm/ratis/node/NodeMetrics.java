@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node;
 
 import com.codahale.metrics.Gauge;
-import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
@@ -36,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeMetrics {
 
-    private final MetricRegistry registry;
+    private final InstanceRegistry registry;
 
-    private NodeMetrics(MetricRegistry registry) {
+    private NodeMetrics(InstanceRegistry registry) {
         this.registry = registry;
     }
 
@@ -47,7 +46,7 @@ final class NodeMetrics {
         NodeMetrics metrics = new NodeMetrics(parts.metrics);
         metrics.ofExecution(parts.execution);
         metrics.ofKeys(() -> parts.execution.mostAdvanced().progress().keys());
-        metrics.ofDigests(parts.digests, parts.execution.instances());
+        metrics.ofDigests(parts.digests);
         metrics.ofShadows(parts.shadows, parts.execution);
         metrics.ofInputPath(parts.inputPath);
         metrics.ofStream(parts.execution.stream());
@@ -75,12 +74,13 @@ final class NodeMetrics {
             register(
                     "instance." + instance.ordinal() + ".sequence",
                     () -> instance.progress().sequence());
-            String name = name(execution.instances(), instance);
-            register("instance.trusted." + name, () -> instance.isTrusted() ? 1 : 0);
-            register("instance.sequence." + name, () -> instance.progress().sequence());
-            register("instance.fallbacks." + name, instance::fallbacks);
-            register("instance.behind." + name, () -> execution.behind(instance));
         }
+        registry.instances(execution.instances());
+        registry.registerPerInstance("instance.trusted.", instance -> instance.isTrusted() ? 1 : 0);
+        registry.registerPerInstance(
+                "instance.sequence.", instance -> instance.progress().sequence());
+        registry.registerPerInstance("instance.fallbacks.", Instance::fallbacks);
+        registry.registerPerInstance("instance.behind.", execution::behind);
     }
 
     private void ofKeys(Supplier<KeyUsage> usage) {
@@ -91,11 +91,9 @@ final class NodeMetrics {
         register("idempotency.oldestMillis", () -> usage.get().oldestAgeNanos() / 1_000_000);
     }
 
-    private void ofDigests(DigestSchedule digests, List<Instance> instances) {
+    private void ofDigests(DigestSchedule digests) {
         register("arbiter.digestsSkipped", digests::skipped);
-        for (Instance instance : instances) {
-            register("instance.digestNanos." + name(instances, instance), () -> digests.lastNanos(instance.ordinal()));
-        }
+        registry.registerPerInstance("instance.digestNanos.", instance -> digests.lastNanos(instance.ordinal()));
     }
 
     /** Registers the shadows' metrics, whose names start with {@code candidate} for compatibility. */

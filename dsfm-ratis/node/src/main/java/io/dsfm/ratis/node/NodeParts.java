@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node;
 
-import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
@@ -72,7 +71,7 @@ final class NodeParts {
 
     final NodeConfig config;
     final Surroundings surroundings;
-    final MetricRegistry metrics = new MetricRegistry();
+    final InstanceRegistry metrics = new InstanceRegistry();
     final Members members;
     final RecoveryState recovery;
     final JoinCoordinator join;
@@ -85,6 +84,7 @@ final class NodeParts {
     final Execution execution;
     final Snapshots snapshots;
     final StartupRestore restore;
+    final VersionArchive archive;
     final VersionChange versions;
     final PeerCoordinator peers;
     final LearnerProgress learners;
@@ -114,10 +114,12 @@ final class NodeParts {
             NodeLifecycle lifecycle,
             StoredState stored,
             InstalledBuilds builds,
+            VersionArchive archive,
             Surroundings surroundings,
             Runnable onRemoved,
             Fatal fatal)
             throws ConfigException {
+        this.archive = archive;
         this.stored = stored;
         this.builds = builds;
         this.surroundings = surroundings;
@@ -153,7 +155,7 @@ final class NodeParts {
                 index -> log.purge(execution.feed().pins().purgeableThrough(transfers.purgeableThrough(index))),
                 snapshotProblems,
                 () -> {});
-        versions = new VersionChange(execution, snapshots, dataVersion, directory);
+        versions = new VersionChange(execution, snapshots, store, dataVersion, archive, builds, directory);
 
         // Coordination with the other nodes
         peers = new PeerCoordinator(
@@ -231,6 +233,7 @@ final class NodeParts {
                 config.node(),
                 instances.size(),
                 ordinal -> instances.get(ordinal).profile().label());
+        alarm.suspect(archive::changedJar);
         StreamAgent stream =
                 new StreamAgent(config.stream(), StoredState.resultsDirectory(stored.directory()), System::nanoTime);
         ResultPublisher publisher = new ResultPublisher(stream);
@@ -347,6 +350,7 @@ final class NodeParts {
             peers.close();
             execution.stop();
             execution.stream().stop();
+            versions.archive();
             return true;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.log.Durability;
 import io.dsfm.ratis.node.log.LogRecovery;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.log.RatisSettings;
+import io.dsfm.ratis.node.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.peer.PeerRpcType;
 import io.dsfm.ratis.peer.PeerWiring;
@@ -111,6 +112,15 @@ final class RatisStarter {
         return RatisSettings.directory(storage, config.group());
     }
 
+    /** The index in the name of a data directory's newest snapshot, or -1. */
+    static long newestSnapshot(NodeConfig config, Path directory) {
+        try {
+            return SnapshotStore.newestNamed(group(config, StoredState.raftDirectory(directory)));
+        } catch (IOException e) {
+            return -1; // prepare() reports it
+        }
+    }
+
     /** The subdirectory that holds the log, term and vote. */
     static Path segments(NodeConfig config, Path storage) {
         return group(config, storage).resolve("current");
@@ -126,6 +136,9 @@ final class RatisStarter {
         if (lost != null) {
             return new NodeStartException(
                     Kind.FAILED, "no instance could restore the stored state: " + lost.getMessage(), e);
+        }
+        if (find(e, RefusedSnapshotException.class) != null) {
+            return new NodeStartException(Kind.CONFIGURATION, describe(e), e);
         }
         Path group = group(config, storage);
         List<String> damaged = List.of();

@@ -10,14 +10,21 @@ import io.dsfm.ratis.node.release.DataVersion;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.node.shadow.Shadows;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SwitchMethod;
 import io.dsfm.ratis.proto.VersionComparison;
+import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
+import io.dsfm.statemachine.SchemaChange;
+import io.dsfm.statemachine.SchemaChange.Impact;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +48,10 @@ final class VersionChange implements Runnable {
 
     private final Execution execution;
     private final Snapshots snapshots;
+    private final SnapshotStore store;
     private final DataVersion stored;
+    private final VersionArchive archive;
+    private final InstalledBuilds builds;
     private final Path directory;
     private volatile @Nullable VersionTrial trial;
     private volatile boolean isSnapshotRequested;
@@ -53,16 +63,37 @@ final class VersionChange implements Runnable {
      * @param stored the version of the node's data
      * @param directory the node's data directory
      */
-    VersionChange(Execution execution, Snapshots snapshots, DataVersion stored, Path directory) {
+    VersionChange(
+            Execution execution,
+            Snapshots snapshots,
+            SnapshotStore store,
+            DataVersion stored,
+            VersionArchive archive,
+            InstalledBuilds builds,
+            Path directory) {
         this.execution = execution;
         this.snapshots = snapshots;
+        this.store = store;
         this.stored = stored;
+        this.archive = archive;
+        this.builds = builds;
         this.directory = directory;
     }
 
     /** The version that this node runs. */
     int version() {
         return execution.mostAdvanced().progress().version();
+    }
+
+    VersionHistory history(HistoryRequest request) {
+        return archive.answer(request, version());
+    }
+
+    /** Stores the history. Until the first input, any jar fits the data. */
+    void archive() {
+        if (!execution.isRestoring() && execution.mostAdvanced().progress().sequence() > 0) {
+            archive.save(store.latestIndex(), execution.alarm().count() > 0);
+        }
     }
 
     /** A warning if the log needs a version that this node lacks; otherwise empty. */
@@ -119,17 +150,35 @@ final class VersionChange implements Runnable {
             }
         }
         VersionTrial.Request request = new VersionTrial.Request(version, keepStandby, execution.feed(), directory);
+        List<List<String>> stateWarnings = new ArrayList<>();
         CompletableFuture<?> all = CompletableFuture.completedFuture(null);
         for (Instance instance : execution.instances()) {
-            all = all.thenCompose(before -> tryOut(instance, request, tried));
+            all = all.thenCompose(before -> tryOut(instance, request, tried, stateWarnings));
         }
-        return all.handle((done, failure) -> failure == null
-                ? tried.build()
-                : tried.clearMethod().setProblem(problem(version, failure)).build());
+        return all.thenRunAsync(() -> addChanges(tried, version, stateWarnings))
+                .handle((done, failure) -> failure == null
+                        ? tried.build()
+                        : tried.clearMethod()
+                                .setProblem(problem(version, failure))
+                                .build());
+    }
+
+    /** Adds what the version means for clients. {@code stateWarnings} has an element for each trial that saw a state. */
+    private void addChanges(VersionTried.Builder tried, int version, List<List<String>> stateWarnings) {
+        List<SchemaChange> changes = builds.changes(builds.schema(tried.getPresentVersion()), version);
+        tried.addAllBreakingChanges(VersionArchive.descriptions(changes, Impact.BREAKING))
+                .addAllWarnings(VersionArchive.descriptions(changes, Impact.NOTICE))
+                .addAllWarnings(
+                        stateWarnings.isEmpty()
+                                ? VersionArchive.descriptions(changes, Impact.UNUSED_STATE)
+                                : stateWarnings.get(0));
     }
 
     private CompletableFuture<Void> tryOut(
-            Instance instance, VersionTrial.Request request, VersionTried.Builder tried) {
+            Instance instance,
+            VersionTrial.Request request,
+            VersionTried.Builder tried,
+            List<List<String>> stateWarnings) {
         VersionTrial started;
         try {
             started = instance.versions().tryOut(instance, request);
@@ -141,12 +190,13 @@ final class VersionChange implements Runnable {
             return CompletableFuture.completedFuture(null);
         }
         trial = started;
-        return started.result()
-                .whenComplete((result, failure) -> trial = null)
-                .thenAccept(result -> add(
-                        tried,
-                        result.isStandby() ? SwitchMethod.SWITCH_METHOD_STANDBY : SwitchMethod.SWITCH_METHOD_CONVERSION,
-                        result.pauseNanos()));
+        return started.result().whenComplete((result, failure) -> trial = null).thenAccept(result -> {
+            started.warnings().ifPresent(stateWarnings::add);
+            add(
+                    tried,
+                    result.isStandby() ? SwitchMethod.SWITCH_METHOD_STANDBY : SwitchMethod.SWITCH_METHOD_CONVERSION,
+                    result.pauseNanos());
+        });
     }
 
     private static void add(VersionTried.Builder tried, SwitchMethod method, long pauseNanos) {
@@ -236,6 +286,7 @@ final class VersionChange implements Runnable {
      */
     @Override
     public void run() {
+        archive();
         stored.update();
         boolean isDue = version() != stored.recordedVersion()
                 && execution.isFit()

@@ -362,7 +362,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
 
     private static final class NobodyListens implements GroupStateMachine.Listener {
         @Override
-        public void onSnapshot(EntryId last) {}
+        public void onSnapshot(SnapshotStore.Stored snapshot) {}
 
         @Override
         public void onExecuted(Progress progress) {}

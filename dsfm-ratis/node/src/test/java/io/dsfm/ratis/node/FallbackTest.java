@@ -4,6 +4,7 @@ import static io.dsfm.ratis.node.LedgerMachine.input;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.codahale.metrics.Gauge;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.InstanceProfile;
@@ -55,11 +56,7 @@ final class FallbackTest extends ReplayedGroup {
             assertThat(group.digestsAt(2))
                     .hasSize(4)
                     .containsOnly(group.digestsAt(2).get(0));
-            assertThat(group.node("n3")
-                            .parts()
-                            .metrics
-                            .getGauges()
-                            .get("instance.fallbacks.plain")
+            assertThat(((Gauge<?>) group.node("n3").parts().metrics.getMetrics().get("instance.fallbacks.plain"))
                             .getValue())
                     .isEqualTo(1L);
 

@@ -190,8 +190,10 @@ final class RestoringNodeTest {
 
         assertThatThrownBy(node::awaitRestored)
                 .isInstanceOfSatisfying(
-                        NodeStartException.class, e -> assertThat(e.kind()).isEqualTo(NodeStartException.Kind.DAMAGED))
-                .hasMessageContainingAll("cannot restore the snapshot", "injected");
+                        NodeStartException.class,
+                        e -> assertThat(e.kind()).isEqualTo(NodeStartException.Kind.CONFIGURATION))
+                .hasMessageContainingAll("cannot restore the snapshot", "is intact", "injected", "jar")
+                .hasMessageNotContaining("damaged");
 
         group.start(victim);
         assertSameStateAt(INPUTS);

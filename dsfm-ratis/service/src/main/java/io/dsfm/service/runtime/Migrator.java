@@ -42,7 +42,7 @@ final class Migrator implements MigrationContext, AutoCloseable {
     @Override
     public <K, V extends Message> Table<K, V> table(String name, Keys<K> keys, V prototype) {
         requireMigration();
-        if (isDeclared(name)) {
+        if (schema.hasTable(name)) {
             throw new IllegalArgumentException("this version declares the table: table=" + name
                     + "; use the Table from the constructor, and give a table with new types a new name");
         }
@@ -70,7 +70,7 @@ final class Migrator implements MigrationContext, AutoCloseable {
                 rows.put(table, from, null);
             }
         }
-        if (!isDeclared(name)) {
+        if (!schema.hasTable(name)) {
             dropped.add(name);
         }
     }
@@ -99,10 +99,6 @@ final class Migrator implements MigrationContext, AutoCloseable {
 
     private List<byte[]> next(TableSlot table, byte[] from) {
         return rows.scan(table, from, null, false, DROP_BATCH_ROWS);
-    }
-
-    private boolean isDeclared(String name) {
-        return schema.tables().stream().anyMatch(table -> table.name().equals(name));
     }
 
     private void requireMigration() {

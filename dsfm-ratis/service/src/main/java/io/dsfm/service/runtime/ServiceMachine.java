@@ -6,6 +6,7 @@ import io.dsfm.service.State;
 import io.dsfm.service.Table;
 import io.dsfm.service.runtime.SnapshotFormat.Summary;
 import io.dsfm.service.schema.Catalog;
+import io.dsfm.service.schema.Changes;
 import io.dsfm.service.schema.Schema.TableType;
 import io.dsfm.service.store.Store;
 import io.dsfm.statemachine.Freezable;
@@ -19,6 +20,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -171,6 +173,18 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         } finally {
             closeUnlessCurrent(rows);
         }
+    }
+
+    @Override
+    public List<String> warnings(Object state) {
+        SharedState shared = SharedState.from(state);
+        Map<String, Long> rowCounts =
+                shared == null ? Map.of() : shared.summary().rowCounts();
+        return rowCounts.entrySet().stream()
+                .filter(table -> !SystemTables.isSystem(table.getKey())
+                        && !definition.schema().hasTable(table.getKey()))
+                .map(table -> Changes.abandoned(table.getKey(), "its rows (" + table.getValue() + ")"))
+                .toList();
     }
 
     @Override

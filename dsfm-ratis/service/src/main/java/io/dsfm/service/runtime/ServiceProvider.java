@@ -1,10 +1,12 @@
 package io.dsfm.service.runtime;
 
+import io.dsfm.service.schema.Changes;
 import io.dsfm.service.schema.Intents;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.store.Engine;
 import io.dsfm.service.store.HeapEngine;
 import io.dsfm.service.text.JsonText;
+import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference;
@@ -99,6 +101,11 @@ public final class ServiceProvider implements StateMachineProvider {
     @Override
     public byte[] schema() {
         return definition.schema().encode();
+    }
+
+    @Override
+    public List<SchemaChange> changesFrom(byte[] earlierSchema) {
+        return Changes.between(earlierSchema, definition.schema());
     }
 
     @Override

@@ -53,6 +53,10 @@ final class SystemTables {
         }
     }
 
+    static boolean isSystem(String table) {
+        return table.startsWith("$");
+    }
+
     long nextId() {
         return increment(ID_KEY);
     }

@@ -53,7 +53,7 @@ final class Evolution {
             catalog.timers.add(timer.getFullName());
             evolution.message(timer);
         }
-        // Only running a handler shows what it emits, and stored events are read with the newest schema.
+        // Only running a handler shows what it emits, and consumers read old events with their newest schema.
         next.possibleEvents().forEach(evolution::message);
         return evolution.problems;
     }

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,16 +39,25 @@ public final class Schema {
     private final List<Descriptor> timers;
     private final List<FileDescriptor> files;
     private final Map<String, Descriptor> messages;
+    private final Map<String, Long> usesOfName;
+
+    /** False for a build with an earlier library, whose events keep the names that they were exported with. */
+    private final boolean hasReservedNames;
 
     /** A table's name, the stable name of its key type, and its row type. */
     public record TableType(String name, String keyType, Descriptor row) {}
 
-    private Schema(ServiceDescriptor service, List<TableType> tables, List<Descriptor> timers) {
+    private Schema(
+            ServiceDescriptor service, List<TableType> tables, List<Descriptor> timers, boolean hasReservedNames) {
         this.service = service;
         this.tables = List.copyOf(tables);
         this.timers = List.copyOf(timers);
         this.files = ProtoFiles.withImports(roots());
         this.messages = Collections.unmodifiableMap(ProtoFiles.messages(files));
+        this.usesOfName = messages.values().stream()
+                .filter(type -> !type.getFile().getName().equals("google/protobuf/descriptor.proto"))
+                .collect(Collectors.groupingBy(Descriptor::getName, Collectors.counting()));
+        this.hasReservedNames = hasReservedNames;
     }
 
     private List<FileDescriptor> roots() {
@@ -59,7 +69,7 @@ public final class Schema {
 
     /** Describes a build. */
     public static Schema of(ServiceDescriptor service, List<TableType> tables, List<Descriptor> timers) {
-        return new Schema(service, tables, timers);
+        return new Schema(service, tables, timers, true);
     }
 
     /** Whether the method is declared with {@code idempotency_level = NO_SIDE_EFFECTS}. */
@@ -75,6 +85,11 @@ public final class Schema {
     /** The tables that the build declares. */
     public List<TableType> tables() {
         return tables;
+    }
+
+    /** Whether the build declares a table with this name. */
+    public boolean hasTable(String name) {
+        return tables.stream().anyMatch(table -> table.name().equals(name));
     }
 
     /** The message types that have a timer handler. */
@@ -118,6 +133,17 @@ public final class Schema {
         return messages.get(fullName);
     }
 
+    /**
+     * Returns the type under which a message is printed and exported as an event. A top-level message in the service's
+     * package always has its simple name. Any other has its full name if the simple one is ambiguous.
+     */
+    public String eventName(Descriptor type) {
+        boolean isReserved = hasReservedNames
+                && type.getContainingType() == null
+                && type.getFile().getPackage().equals(service.getFile().getPackage());
+        return isReserved || usesOfName.getOrDefault(type.getName(), 0L) == 1 ? type.getName() : type.getFullName();
+    }
+
     /** Returns the method with exactly this name, or null. */
     public @Nullable MethodDescriptor method(String name) {
         for (MethodDescriptor method : service.getMethods()) {
@@ -151,6 +177,7 @@ public final class Schema {
             for (Descriptor timer : timers) {
                 out.writeUTF(timer.getFullName());
             }
+            out.writeBoolean(hasReservedNames); // earlier libraries neither write nor read this
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -182,7 +209,7 @@ public final class Schema {
             for (int left = in.readInt(); left > 0; left--) {
                 timers.add(find(messages, in.readUTF()));
             }
-            return new Schema(service, tables, timers);
+            return new Schema(service, tables, timers, in.read() == 1);
         } catch (IOException | DescriptorValidationException e) {
             throw new IllegalArgumentException("not the schema of a service: " + e, e);
         }

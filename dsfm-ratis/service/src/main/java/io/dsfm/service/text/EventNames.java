@@ -1,6 +1,5 @@
 package io.dsfm.service.text;
 
-import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 
@@ -18,7 +17,6 @@ import java.util.Map;
 final class EventNames {
 
     private final Schema schema;
-    private final Map<String, Long> usesOfName;
     private final Map<Integer, List<Descriptor>> byType;
 
     EventNames(Schema schema) {
@@ -26,13 +24,11 @@ final class EventNames {
         List<Descriptor> messages = schema.messages().stream()
                 .filter(type -> !type.getFile().getName().equals("google/protobuf/descriptor.proto"))
                 .toList();
-        this.usesOfName = messages.stream().collect(groupingBy(Descriptor::getName, counting()));
         this.byType = messages.stream().collect(groupingBy(type -> Envelope.eventType(type.getFullName())));
     }
 
-    /** Returns the simple name, or the full name if the simple one is ambiguous. */
     String of(Descriptor type) {
-        return usesOfName.getOrDefault(type.getName(), 0L) == 1 ? type.getName() : type.getFullName();
+        return schema.eventName(type);
     }
 
     String format(int type) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.api;
 
+import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 
 /** Starts API ports. Registered for {@link java.util.ServiceLoader}. */
@@ -11,4 +12,13 @@ public interface ApiPortProvider {
      * @throws IOException if the address cannot be bound; nothing is left running
      */
     ApiPort start(ApiHost host) throws IOException;
+
+    /**
+     * Returns the text format of a service, given only its schema.
+     *
+     * @throws IllegalArgumentException if the bytes are not a service's schema
+     */
+    default TextFormat textFormat(byte[] schema) {
+        throw new IllegalArgumentException("this port knows no schemas");
+    }
 }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.api;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -14,6 +15,7 @@ import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,19 @@ public final class ApiPorts {
      */
     public static ApiPort start(ApiHost host) throws ConfigException {
         return start(host, Installed.LOADER);
+    }
+
+    /** Returns the text format for a schema; empty if it is not a service's, or the port's libraries are not installed. */
+    public static Optional<TextFormat> textFormat(byte[] schema) {
+        try {
+            return schema.length == 0
+                    ? Optional.empty()
+                    : ServiceLoader.load(ApiPortProvider.class, Installed.LOADER)
+                            .findFirst()
+                            .map(provider -> provider.textFormat(schema));
+        } catch (IllegalArgumentException | ServiceConfigurationError | LinkageError e) {
+            return Optional.empty();
+        }
     }
 
     static ApiPort start(ApiHost host, ClassLoader loader) throws ConfigException {

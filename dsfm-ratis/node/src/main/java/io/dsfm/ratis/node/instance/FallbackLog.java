@@ -3,8 +3,9 @@ package io.dsfm.ratis.node.instance;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -23,10 +24,12 @@ final class FallbackLog {
     private static final int FRAMES = 8;
 
     private final RateLimitedWarning limiter = new RateLimitedWarning();
-    private final AtomicLong count = new AtomicLong();
+
+    /** By the label of the build that failed. */
+    private final Map<String, Long> counts = new ConcurrentHashMap<>();
 
     void onFallback(Instance instance, Outcome fallback, Throwable cause) {
-        long number = count.incrementAndGet();
+        long number = counts.merge(instance.profile().label(), 1L, Long::sum);
         if (limiter.isDue(place(cause), System.nanoTime())) {
             LOG.error(
                     "the state machine failed on an input and rolled it back; deploy the fix as a new version, since"
@@ -48,7 +51,7 @@ final class FallbackLog {
                 .collect(Collectors.joining(" ", cause.getClass().getName() + " ", ""));
     }
 
-    long count() {
-        return count.get();
+    long count(String label) {
+        return counts.getOrDefault(label, 0L);
     }
 }

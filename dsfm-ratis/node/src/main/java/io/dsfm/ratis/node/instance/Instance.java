@@ -556,9 +556,9 @@ public final class Instance implements Runnable {
         return quarantine.rebuilds();
     }
 
-    /** Returns the number of inputs, other than replayed ones, for which the state machine produced a fallback. */
+    /** Returns the number of inputs, other than replayed ones, for which the running build produced a fallback. */
     public long fallbacks() {
-        return fallbackLog.count();
+        return fallbackLog.count(profile().label());
     }
 
     public InstanceState state() {

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.jar.JarMachine;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.LogPins;
@@ -13,9 +14,12 @@ import io.dsfm.ratis.version.Handover;
 import io.dsfm.ratis.version.Machines;
 import io.dsfm.ratis.version.TrialFile;
 import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.Transferable;
 import io.dsfm.statemachine.Transferable.Takeover;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +74,7 @@ public final class VersionTrial {
     private volatile long renewedNanos;
     private volatile long steppedNanos = System.nanoTime();
     private volatile String phase = "starting";
+    private volatile @Nullable List<String> warnings;
     /** The caught-up copy, while it can be taken. */
     private @Nullable Replica standby;
 
@@ -116,6 +121,20 @@ public final class VersionTrial {
     /** Returns the result, which fails with the reason if the instance could not switch. */
     public CompletableFuture<Result> result() {
         return result;
+    }
+
+    /** Returns the new build's {@linkplain Transferable#warnings warnings}, if it could inspect the state. */
+    public Optional<List<String>> warnings() {
+        return Optional.ofNullable(warnings);
+    }
+
+    /** Lets a machine of the new build inspect the state of {@code owner}. The caller must own both. */
+    private void inspect(StateMachine next, StateMachine owner) {
+        Transferable reader = JarMachine.transferable(next);
+        Transferable source = JarMachine.transferable(owner);
+        if (reader != null && source != null) {
+            warnings = reader.warnings(source.state());
+        }
     }
 
     /** Returns what the trial is doing. */
@@ -222,7 +241,13 @@ public final class VersionTrial {
         CompletableFuture<Takeover> plan = instance.execute(replica -> {
             // The state of a quarantined instance says nothing, so the trial falls back to a copy.
             boolean isUsable = !isClaimed.getAndSet(true) && instance.isTrusted() && replica.version() == from;
-            return isUsable ? Handover.plan(replica.machine(), from, target.provider(), machine) : Takeover.UNSUPPORTED;
+            Takeover takeover = isUsable
+                    ? Handover.plan(replica.machine(), from, target.provider(), machine)
+                    : Takeover.UNSUPPORTED;
+            if (takeover == Takeover.INSTANT) {
+                inspect(machine, replica.machine());
+            }
+            return takeover;
         });
         try {
             while (!plan.isDone()) {
@@ -245,7 +270,9 @@ public final class VersionTrial {
         try {
             long startNanos = System.nanoTime();
             Handover.run(copy.machine(), copy.version(), target.provider(), machine, request.version());
-            return new Result(false, System.nanoTime() - startNanos);
+            Result timed = new Result(false, System.nanoTime() - startNanos);
+            inspect(machine, machine);
+            return timed;
         } finally {
             Machines.close(machine);
             copies.closeLatest();
@@ -311,6 +338,7 @@ public final class VersionTrial {
         StateMachine machine = next.machine(request.version());
         try {
             file.restore(target.provider(), machine, request.version());
+            inspect(machine, machine);
         } finally {
             Machines.close(machine);
         }

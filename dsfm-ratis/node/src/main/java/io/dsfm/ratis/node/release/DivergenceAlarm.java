@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.QuarantineReason;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ public final class DivergenceAlarm {
     private final AtomicLong count = new AtomicLong();
     private final AtomicLongArray quarantines;
     private volatile @Nullable Divergence last;
+    private volatile Supplier<String> suspect = () -> "";
 
     /**
      * Creates the alarm for a node.
@@ -36,6 +38,11 @@ public final class DivergenceAlarm {
         this.node = node;
         this.names = names;
         this.quarantines = new AtomicLongArray(instances);
+    }
+
+    /** Sets the source of a likely cause, which is added to each description unless it is empty. */
+    public void suspect(Supplier<String> cause) {
+        suspect = cause;
     }
 
     void raise(Divergence divergence) {
@@ -92,9 +99,10 @@ public final class DivergenceAlarm {
     }
 
     private String describe(Divergence divergence) {
+        String cause = suspect.get();
         return "sequence=" + divergence.sequence() + ", index=" + divergence.index() + ", first="
                 + name(divergence.firstInstance()) + ", other=" + name(divergence.otherInstance()) + ": "
-                + divergence.description();
+                + divergence.description() + (cause.isEmpty() ? "" : "; " + cause);
     }
 
     private String name(int instance) {

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.QuarantineReason;
+import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.instance.Instance;
@@ -14,8 +15,10 @@ import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.FlushDelay;
 import io.dsfm.ratis.node.results.StreamAgent;
+import io.dsfm.ratis.node.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -264,9 +267,7 @@ public final class Execution implements InstanceListener {
                 restored.add(instance.replaceState(attempts, replica -> {
                     if (file != null) {
                         SnapshotFile.read(
-                                file,
-                                identity,
-                                (version, in) -> replica.restoreSnapshot(version, new CancellableInput(in, isOver)));
+                                file, identity, (version, in) -> restoreVerified(replica, version, in, isOver));
                     }
                     return null;
                 }));
@@ -286,10 +287,29 @@ public final class Execution implements InstanceListener {
             instances.forEach(Instance::resume);
             return first;
         } catch (ExecutionException e) {
-            throw new IOException("cannot restore the snapshot: file=" + file + ", " + e.getCause(), e.getCause());
+            throw new IOException(
+                    "cannot restore the snapshot: file=" + file + ", "
+                            + (e.getCause() instanceof RefusedSnapshotException refused
+                                    ? refused.getMessage()
+                                    : e.getCause()),
+                    e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while restoring a snapshot: file=" + file, e);
+        }
+    }
+
+    private static void restoreVerified(Replica replica, int version, InputStream in, BooleanSupplier isOver)
+            throws IOException {
+        try {
+            replica.restoreSnapshot(version, new CancellableInput(in, isOver));
+        } catch (VersionException | MachineLostException e) {
+            throw e;
+        } catch (IOException | RuntimeException | LinkageError e) {
+            if (isOver.getAsBoolean()) {
+                throw e;
+            }
+            throw new RefusedSnapshotException(version, e);
         }
     }
 
