@@ -83,12 +83,6 @@
         </dependency>
 
         <dependency>
-            <groupId>io.dsfm</groupId>
-            <artifactId>sample-matching-engine</artifactId>
-            <type>test-jar</type>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>exchange.core2</groupId>
             <artifactId>exchange-core</artifactId>
             <scope>test</scope>
@@ -162,6 +156,23 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- The Protobuf plugin resolves test dependencies too, and -Dquick builds no test jars. -->
+            <id>test-jars</id>
+            <activation>
+                <property>
+                    <name>!quick</name>
+                </property>
+            </activation>
+            <dependencies>
+                <dependency>
+                    <groupId>io.dsfm</groupId>
+                    <artifactId>sample-matching-engine</artifactId>
+                    <type>test-jar</type>
+                    <scope>test</scope>
+                </dependency>
+            </dependencies>
+        </profile>
         <profile>
             <!-- Runs the benchmarks: sample-matching-engine/docs/performance.md. -->
             <id>jmh</id>
