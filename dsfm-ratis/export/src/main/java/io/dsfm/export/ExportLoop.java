@@ -5,6 +5,7 @@ import io.dsfm.export.ExportStatus.Role;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.stream.StreamResult;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,9 @@ final class ExportLoop {
     /** How long an active exporter keeps its lease without a leader and without results. */
     static final long ISOLATED_MILLIS = 10_000;
 
+    /** How long an exporter that has started retries while the sink denies access. */
+    static final long DENIED_MILLIS = 60_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
 
     private static final int RENEWALS_PER_LEASE = 4;
@@ -52,12 +56,17 @@ final class ExportLoop {
     private volatile boolean isNew = true;
     /** Whether it was fenced since it was last active. The checkpoint may still name it, but the lease is lost. */
     private boolean isFenced;
+    /** Whether its takeover failed, and no other exporter has written since. A sink that only reads is unavailable. */
+    private boolean isTakeoverPending;
     /** The last checkpoint that was read or written; null until the sink has answered. */
     private @Nullable Checkpoint checkpoint;
     /** When the checkpoint last changed, or was first read after an error. */
     private long changedMillis;
     /** When a node last knew a leader, or sent a result. */
     private long contactMillis;
+
+    /** Since when the sink has denied every attempt; null if it did not deny the last. */
+    private @Nullable Long deniedMillis;
 
     private long backoffMillis;
     private long retryMillis;
@@ -70,7 +79,7 @@ final class ExportLoop {
         this.leaseMillis = leaseMillis;
         this.subscription = new Subscription(feed, options.from(), leaseMillis / RENEWALS_PER_LEASE);
         this.versions = new VersionGate(check);
-        this.progress = new Progress(feed);
+        this.progress = new Progress(feed, leaseMillis);
         this.contactMillis = feed.millis();
         this.retryMillis = feed.millis();
     }
@@ -145,7 +154,10 @@ final class ExportLoop {
     }
 
     private void awaitLease() throws SinkException, ExportException, InterruptedException {
-        Checkpoint read = sink.read();
+        Checkpoint read = progress.await(sink::read);
+        if (isRenewedByAnother(read)) {
+            isTakeoverPending = false;
+        }
         if (role == Role.CONNECTING || !read.equals(checkpoint)) {
             changedMillis = feed.millis();
         }
@@ -158,8 +170,10 @@ final class ExportLoop {
                 && !history.isSuspicious()
                 && (isNew ? group.mostAdvanced() != null : group.hasLeader());
         if (isAble && (isOwn || isFree)) {
-            onCheckpoint(sink.fence());
+            isTakeoverPending = true;
+            onCheckpoint(progress.await(sink::fence));
             write(List.of(), id);
+            isTakeoverPending = false;
             isNew = false;
             isFenced = false;
             contactMillis = feed.millis();
@@ -171,8 +185,19 @@ final class ExportLoop {
             become(Role.STANDBY);
             LOG.info("this exporter is the standby: sink={}", sink);
         }
-        progress.onSinkWorks();
+        if (!isTakeoverPending) {
+            onSinkWorks();
+        }
         feed.sleep(isNew ? STEP_MILLIS : STANDBY_MILLIS);
+    }
+
+    /** A takeover that fails halfway may itself change the revision, but only while the exporter is connecting. */
+    private boolean isRenewedByAnother(Checkpoint read) {
+        return checkpoint != null
+                && !read.owner().equals(id)
+                && (role == Role.STANDBY
+                        ? !read.equals(checkpoint)
+                        : !read.owner().equals(checkpoint.owner()));
     }
 
     private void export(GroupView group) throws SinkException, ExportException, InterruptedException {
@@ -198,7 +223,7 @@ final class ExportLoop {
             backoffMillis = 0;
         }
         if (backoffMillis == 0) {
-            progress.onSinkWorks();
+            onSinkWorks();
         }
         if (subscription.lastSequence() > versions.checkedSequence()) {
             feed.refreshView();
@@ -213,7 +238,10 @@ final class ExportLoop {
             position = new Position(feed.groupId(), last.sequence(), last.chainDigest());
         }
         Checkpoint next = new Checkpoint(position, owner, checkpoint == null ? 1 : checkpoint.revision() + 1);
-        sink.write(batch, next);
+        progress.await(() -> {
+            sink.write(batch, next);
+            return next;
+        });
         changedMillis = feed.millis();
         onCheckpoint(next);
     }
@@ -223,16 +251,26 @@ final class ExportLoop {
         progress.onPosition(confirmed.position() == null ? 0 : sequence(), sequence());
     }
 
+    private void onSinkWorks() {
+        deniedMillis = null;
+        progress.onSinkWorks();
+    }
+
     private void onFailure(SinkException failure) throws ExportException {
         become(Role.CONNECTING);
         sink.disconnect();
-        if (failure.kind() == SinkException.Kind.PERMANENT) {
+        deniedMillis = failure.isDenied() && !isNew ? Objects.requireNonNullElse(deniedMillis, feed.millis()) : null;
+        boolean mayPass = deniedMillis != null && feed.millis() - deniedMillis < DENIED_MILLIS;
+        if (failure.kind() == SinkException.Kind.PERMANENT && !mayPass) {
             throw new ExportException(Reason.SINK, String.valueOf(failure.getMessage()), failure);
         }
         if (failure.kind() == SinkException.Kind.FENCED) {
             isNew = false;
             isFenced = true;
             LOG.info("another exporter has taken over: sink={}", sink);
+            if (isTakeoverPending) {
+                progress.onSinkProblem("this exporter was fenced, but no other has written yet: sink=" + sink);
+            }
             return;
         }
         progress.onSinkError("the sink failed: sink=" + sink + ", " + failure.getMessage());

@@ -5,6 +5,7 @@ import io.dsfm.ratis.stream.StreamResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +21,13 @@ final class Progress {
     private static final long LOG_MILLIS = 10_000;
     /** A group that is without a leader for less than this is only failing over. */
     private static final long OUTAGE_MILLIS = 3_000;
+    /** A call to the sink that takes longer than this, and than the lease, is an outage. */
+    private static final long CALL_MILLIS = 5_000;
+    /** How long an active exporter may wait for results that the group is known to have. */
+    private static final long STARVED_MILLIS = 10_000;
 
     private final Feed feed;
+    private final long callMillisMax;
     private final LagTracker lag;
     private Role role = Role.CONNECTING;
     private long sequence;
@@ -35,8 +41,19 @@ final class Progress {
     private long loggedResults;
     private boolean isProblemLogged;
 
-    Progress(Feed feed) {
+    /** When the current call to the sink began; null between calls. */
+    private volatile @Nullable Long callMillis;
+    /** When the exporter last wrote results, or had none to write. */
+    private long servedMillis;
+
+    /** A call to the sink. */
+    interface Call {
+        Checkpoint run() throws SinkException;
+    }
+
+    Progress(Feed feed, long leaseMillis) {
         this.feed = feed;
+        this.callMillisMax = Math.max(CALL_MILLIS, leaseMillis);
         this.leaderMillis = feed.millis();
         this.loggedMillis = leaderMillis;
         this.lag = new LagTracker(leaderMillis);
@@ -47,18 +64,39 @@ final class Progress {
         return new ExportStatus(role, sequence, lag.results(), age, results, events, errors, problem());
     }
 
+    /** Makes the call. While it is overdue, the status reports an outage, even if the sink has no timeout. */
+    Checkpoint await(Call call) throws SinkException {
+        long startMillis = feed.millis();
+        callMillis = startMillis;
+        try {
+            Checkpoint answer = call.run();
+            if (feed.millis() - startMillis > callMillisMax) {
+                LOG.warn("the sink was slow to answer: millis={}", feed.millis() - startMillis);
+            }
+            return answer;
+        } finally {
+            callMillis = null;
+        }
+    }
+
     synchronized void onRole(Role next) {
         role = next;
+        servedMillis = feed.millis();
     }
 
     /** Takes the nodes' answers, and the reason to doubt that they have the exported history, if there is one. */
     synchronized void onGroup(GroupView group, String doubt) {
         NodeView newest = group.mostAdvanced();
+        if (role != Role.ACTIVE || sequence == 0 || lag.results() == 0) {
+            servedMillis = feed.millis();
+        }
         if (!doubt.isEmpty()) {
             groupProblem = doubt;
         } else if (newest != null && group.hasLeader()) {
             leaderMillis = feed.millis();
-            groupProblem = "";
+            groupProblem = leaderMillis - servedMillis < STARVED_MILLIS
+                    ? ""
+                    : "the group does not send its next result: sequence=" + (sequence + 1);
             lag.onHead(newest.sequence(), leaderMillis);
         } else if (feed.millis() - leaderMillis >= OUTAGE_MILLIS) {
             groupProblem = group.nodes().isEmpty()
@@ -78,6 +116,7 @@ final class Progress {
     }
 
     synchronized void onWritten(List<StreamResult> batch) {
+        servedMillis = feed.millis();
         results += batch.size();
         batch.forEach(result -> events += result.events().size());
         long logMillis =
@@ -87,6 +126,10 @@ final class Progress {
 
     synchronized void onSinkError(String problem) {
         errors++;
+        onSinkProblem(problem);
+    }
+
+    synchronized void onSinkProblem(String problem) {
         sinkProblem = problem;
     }
 
@@ -123,6 +166,10 @@ final class Progress {
     }
 
     private String problem() {
+        Long startMillis = callMillis;
+        if (sinkProblem.isEmpty() && startMillis != null && feed.millis() - startMillis > callMillisMax) {
+            return "the sink does not answer: millis=" + (feed.millis() - startMillis);
+        }
         return sinkProblem.isEmpty() ? groupProblem : sinkProblem;
     }
 }

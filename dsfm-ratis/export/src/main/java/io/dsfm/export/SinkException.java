@@ -18,6 +18,7 @@ public final class SinkException extends Exception {
     }
 
     private final Kind kind;
+    private final boolean isDenied;
 
     /** Creates an exception without a cause. */
     public SinkException(Kind kind, String message) {
@@ -26,8 +27,26 @@ public final class SinkException extends Exception {
 
     /** Creates an exception. The exporter never logs the cause. */
     public SinkException(Kind kind, String message, @Nullable Throwable cause) {
+        this(kind, message, cause, false);
+    }
+
+    private SinkException(Kind kind, String message, @Nullable Throwable cause, boolean isDenied) {
         super(message, cause);
         this.kind = kind;
+        this.isDenied = isDenied;
+    }
+
+    /**
+     * Returns a {@link Kind#PERMANENT} failure of a login or a permission check. An exporter that has already started
+     * retries it for a minute, because an expired token or an outage of an identity provider looks the same.
+     */
+    public static SinkException denied(String message, @Nullable Throwable cause) {
+        return new SinkException(Kind.PERMANENT, message, cause, true);
+    }
+
+    /** Whether {@link #denied} created this failure. */
+    public boolean isDenied() {
+        return isDenied;
     }
 
     /** Returns what the exporter does about this failure. */

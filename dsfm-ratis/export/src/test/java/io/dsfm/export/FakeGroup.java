@@ -54,6 +54,9 @@ final class FakeGroup {
 
         boolean isCut;
         boolean isTooSlow;
+        /** The nodes report their status, but send no results. */
+        boolean isSilent;
+
         private @Nullable Position start;
         private String pinned = "";
         private long next;
@@ -81,7 +84,7 @@ final class FakeGroup {
 
         @Override
         public @Nullable StreamResult take(long timeoutMillis) throws Ended {
-            boolean isServed = !isCut && !up.isEmpty() && pinned.equals(id);
+            boolean isServed = !isCut && !isSilent && !up.isEmpty() && pinned.equals(id);
             if (isTooSlow) {
                 throw new Ended(Reason.TOO_SLOW, oldest, false, "too slow");
             }

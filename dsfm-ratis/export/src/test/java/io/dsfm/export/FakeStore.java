@@ -4,6 +4,7 @@ import io.dsfm.export.SinkException.Kind;
 import io.dsfm.ratis.stream.StreamResult;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A transactional store of sequences. */
 final class FakeStore {
@@ -20,6 +21,10 @@ final class FakeStore {
         boolean losesAnswer;
 
         boolean isRefused;
+        /** What every write fails with, although reads work. */
+        @Nullable
+        SinkException writeFailure;
+
         Runnable onWrite = () -> {};
         int lastBatch;
         private int own = -1;
@@ -42,6 +47,9 @@ final class FakeStore {
         @Override
         public void write(List<StreamResult> results, Checkpoint next) throws SinkException {
             read();
+            if (writeFailure != null) {
+                throw writeFailure;
+            }
             if (own != epoch) {
                 throw new SinkException(Kind.FENCED, "fenced");
             }
