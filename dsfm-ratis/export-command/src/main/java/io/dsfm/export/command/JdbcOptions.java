@@ -103,8 +103,10 @@ final class JdbcOptions implements Destination {
         if (address.startsWith(POSTGRESQL)) {
             properties.setProperty("ApplicationName", "dsfm-export");
             properties.setProperty("reWriteBatchedInserts", "true");
+            // A pool such as PgBouncer would pass named statements on to its other clients.
+            properties.setProperty("prepareThreshold", "0");
             properties.setProperty("connectTimeout", "5");
-            properties.setProperty("socketTimeout", "20"); // for the login; the sink times out everything else
+            properties.setProperty("socketTimeout", "20"); // ends a login that the sink has abandoned
         }
         return properties;
     }

@@ -12,8 +12,8 @@ import java.util.List;
  */
 interface Contents {
 
-    /** Creates or checks tables on a new connection, in auto-commit mode, before another exporter is fenced. */
-    default void prepare(Connection connection, long lastEvent) throws SQLException, SinkException {}
+    /** Creates or checks tables on a new connection, in transactions of its own, before another exporter is fenced. */
+    default void prepare(Session session, long lastEvent) throws SQLException, SinkException {}
 
     /** Checks the tables against the position, while no other exporter can write. */
     default void verify(long lastEvent) throws SQLException, SinkException {}

@@ -52,10 +52,10 @@ final class EventTable implements Contents {
     }
 
     @Override
-    public void prepare(Connection connection, long lastEvent) throws SQLException, SinkException {
-        Table events = new Table(connection, name);
+    public void prepare(Session session, long lastEvent) throws SQLException, SinkException {
+        Table events = new Table(session, name);
         table = events;
-        dialect = Dialect.of(connection);
+        dialect = session.dialect;
         if (lastEvent > 0 && events.columns() == null) {
             throw mismatch("it was dropped", lastEvent, 0);
         }
@@ -67,7 +67,7 @@ final class EventTable implements Contents {
         // Finds a missing privilege now, rather than at the first event.
         events.execute(INSERT + "SELECT {sequence}, {ordinal}, {time}, {type}, {event} FROM {table} WHERE 1 = 0");
         isJsonb = "jsonb".equals(columns.get("event"));
-        isUnicode = dialect != Dialect.POSTGRESQL || isUtf8(connection);
+        isUnicode = dialect != Dialect.POSTGRESQL || session.transact(() -> isUtf8(session.connection));
     }
 
     private static boolean isUtf8(Connection connection) throws SQLException {

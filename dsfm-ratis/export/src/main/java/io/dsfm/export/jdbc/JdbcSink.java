@@ -1,7 +1,5 @@
 package io.dsfm.export.jdbc;
 
-import static java.util.Objects.requireNonNull;
-
 import io.dsfm.export.Checkpoint;
 import io.dsfm.export.EventFormat;
 import io.dsfm.export.Sink;
@@ -12,50 +10,40 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A sink that stores its position in a SQL database, in the same transaction as a table of events or the user's own
  * statements. It creates its tables if they are missing.
  *
- * <p>Threading: the exporter's thread.
+ * <p>Threading: the exporter's thread. It waits while the connector, the writer and the format run on the connection's
+ * thread, until the timeout. A call that has timed out may still be running during the next one.
  */
 public final class JdbcSink implements Sink {
 
     static final String POSITION_SUFFIX = "_position";
 
-    /** Closes a connection whose call takes too long. A driver's own timeout misses a write that blocks. */
-    private static final ScheduledThreadPoolExecutor WATCHDOG = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "dsfm-export-watchdog");
-        thread.setDaemon(true);
-        return thread;
-    });
-
-    static {
-        WATCHDOG.setRemoveOnCancelPolicy(true);
-        WATCHDOG.setKeepAliveTime(1, TimeUnit.MINUTES);
-        WATCHDOG.allowCoreThreadTimeOut(true);
-    }
+    /** Includes those whose abandoned call has not returned. */
+    private static final int CONNECTIONS_MAX = 256;
 
     private final Connector connector;
-    private final Contents contents;
+    private final Supplier<Contents> contents;
     private final String table;
     private final String name;
     private final String password;
     private final Duration timeout;
-    private @Nullable Connection connection;
-    private @Nullable PositionTable positions;
+    private final Semaphore permits = new Semaphore(CONNECTIONS_MAX);
+    private @Nullable TimedConnection connection;
+    private @Nullable Tables tables;
     private long lastEvent;
 
     /** Opens connections, as {@code dataSource::getConnection} does. */
     @FunctionalInterface
     public interface Connector {
 
-        /** Returns a connection that the sink keeps until an error. This call should have a timeout. */
+        /** Returns a connection that the sink keeps until an error. */
         Connection connect() throws SQLException;
     }
 
@@ -70,11 +58,14 @@ public final class JdbcSink implements Sink {
         void write(Connection connection, List<StreamResult> results) throws SQLException;
     }
 
+    /** All state that a call uses. It belongs to one connection, so an abandoned call cannot touch the next. */
+    private record Tables(Session session, PositionTable position, Contents contents) {}
+
     private interface Call<T> {
-        T run(Connection open, PositionTable position) throws SQLException, SinkException;
+        T run(Session session, PositionTable position, Contents contents) throws SQLException, SinkException;
     }
 
-    private JdbcSink(Builder builder, String table, Contents contents) {
+    private JdbcSink(Builder builder, String table, Supplier<Contents> contents) {
         this.connector = builder.connector;
         this.name = builder.name;
         this.password = builder.password;
@@ -90,25 +81,18 @@ public final class JdbcSink implements Sink {
 
     @Override
     public Checkpoint read() throws SinkException {
-        return call((open, position) -> {
-            open.setAutoCommit(true);
-            return position.read().checkpoint();
-        });
+        return call((session, position, rows) -> position.find().checkpoint());
     }
 
     @Override
     public Checkpoint fence() throws SinkException {
-        return call((open, position) -> {
-            open.setAutoCommit(true);
-            contents.prepare(open, position.read().lastEvent());
+        Row row = call((session, position, rows) -> {
+            rows.prepare(session, position.find().lastEvent());
             position.create();
-            open.setAutoCommit(false);
-            Row row = position.fence();
-            contents.verify(row.lastEvent());
-            open.commit();
-            lastEvent = row.lastEvent();
-            return row.checkpoint();
+            return position.fence(rows);
         });
+        lastEvent = row.lastEvent();
+        return row.checkpoint();
     }
 
     @Override
@@ -118,83 +102,48 @@ public final class JdbcSink implements Sink {
                 .mapToLong(StreamResult::sequence)
                 .max()
                 .orElse(lastEvent);
-        lastEvent = call((open, position) -> {
-            open.setAutoCommit(false);
+        long previousEvent = lastEvent;
+        lastEvent = call((session, position, rows) -> session.transact(() -> {
             position.update(new Row(checkpoint, newestEvent));
             if (!results.isEmpty()) {
-                contents.write(open, results, lastEvent);
+                rows.write(session.connection, results, previousEvent);
                 // If the writer has swallowed an error, PostgreSQL would roll back and still report a commit.
                 position.read();
             }
-            open.commit();
             return newestEvent;
-        });
+        }));
     }
 
     @Override
     public void disconnect() {
-        Connection open = connection;
+        TimedConnection open = connection;
         connection = null;
-        positions = null;
-        if (open == null) {
-            return;
-        }
-        Future<?> watch = watch(open, new AtomicBoolean());
-        try (open) {
-            if (!open.getAutoCommit()) {
-                open.rollback(); // some drivers commit on close
-            }
-        } catch (SQLException e) {
-            // the connection is already broken
-        } finally {
-            watch.cancel(false);
+        tables = null;
+        if (open != null) {
+            open.close();
         }
     }
 
     private <T> T call(Call<T> call) throws SinkException {
-        AtomicBoolean isTimedOut = new AtomicBoolean();
+        TimedConnection timed = connection == null ? new TimedConnection(connector, timeout, permits) : connection;
+        connection = timed;
         try {
-            Connection open = connection == null ? connector.connect() : connection;
-            connection = open;
-            Future<?> watch = watch(open, isTimedOut);
-            try {
-                if (positions == null) {
-                    positions = configure(open);
-                }
-                return call.run(open, requireNonNull(positions));
-            } finally {
-                watch.cancel(false);
-            }
+            Tables used = tables == null ? timed.call(this::tablesOn) : tables;
+            tables = used;
+            return timed.call(open -> call.run(used.session(), used.position(), used.contents()));
         } catch (SQLException e) {
-            throw isTimedOut.get()
-                    ? new SinkException(SinkException.Kind.TRANSIENT, "no answer: timeoutMillis=" + timeout.toMillis())
-                    : SqlErrors.convert(e, password);
-        }
-    }
-
-    private PositionTable configure(Connection open) throws SQLException {
-        Dialect dialect = Dialect.of(open);
-        Table position = new Table(open, table + POSITION_SUFFIX);
-        open.setAutoCommit(true);
-        if (dialect == Dialect.POSTGRESQL) {
-            // The server also gives up on what this sink has abandoned, and so releases its locks.
-            position.execute("SET statement_timeout = " + timeout.toMillis());
-            position.execute("SET idle_in_transaction_session_timeout = " + timeout.toMillis());
-        }
-        return new PositionTable(position, dialect, name);
-    }
-
-    private Future<?> watch(Connection open, AtomicBoolean isTimedOut) {
-        Runnable abort = () -> {
-            isTimedOut.set(true);
-            try {
-                // Some drivers block while they abort.
-                open.abort(task -> new Thread(task, "dsfm-export-abort").start());
-            } catch (SQLException e) {
-                // the driver's own timeouts remain
+            throw SqlErrors.convert(e, password);
+        } finally {
+            if (timed.isAbandoned()) {
+                disconnect();
             }
-        };
-        return WATCHDOG.schedule(abort, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private Tables tablesOn(Connection open) throws SQLException {
+        Session session = new Session(open, timeout);
+        return new Tables(
+                session, new PositionTable(new Table(session, table + POSITION_SUFFIX), name), contents.get());
     }
 
     @Override
@@ -234,7 +183,7 @@ public final class JdbcSink implements Sink {
             return this;
         }
 
-        /** Sets how long a transaction may take before the sink reconnects: up to 1 hour, 15 seconds by default. */
+        /** Sets how long a login or a transaction may take: up to 1 hour, 15 seconds by default. */
         public Builder timeout(Duration duration) {
             if (duration.compareTo(Duration.ofMillis(1)) < 0 || duration.compareTo(Duration.ofHours(1)) > 0) {
                 throw new IllegalArgumentException("invalid timeout: timeout=" + duration + ", accepted: 1ms to 1h");
@@ -245,7 +194,7 @@ public final class JdbcSink implements Sink {
 
         /** Builds a sink that inserts a row per event into {@code table}, with its position in {@code table_position}. */
         public JdbcSink events(String table, EventFormat format) {
-            return new JdbcSink(this, table, new EventTable(table, format));
+            return new JdbcSink(this, table, () -> new EventTable(table, format));
         }
 
         /**
@@ -254,7 +203,7 @@ public final class JdbcSink implements Sink {
          * @param model the name of the read model, such as that of its main table
          */
         public JdbcSink readModel(String model, Writer writer) {
-            return new JdbcSink(this, model, (open, results, lastEvent) -> writer.write(open, results));
+            return new JdbcSink(this, model, () -> (open, results, lastEvent) -> writer.write(open, results));
         }
     }
 }

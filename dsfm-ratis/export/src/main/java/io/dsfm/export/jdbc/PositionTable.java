@@ -25,7 +25,7 @@ final class PositionTable {
 
     private final Table table;
     private final Connection connection;
-    private final Dialect dialect;
+    private final Session session;
     private final String name;
     private boolean exists;
     private long epoch;
@@ -40,14 +40,15 @@ final class PositionTable {
         static final Row NONE = new Row(Checkpoint.NONE, 0);
     }
 
-    PositionTable(Table table, Dialect dialect, String name) {
+    PositionTable(Table table, String name) {
         this.table = table;
         this.connection = table.connection;
-        this.dialect = dialect;
+        this.session = table.session;
         this.name = name;
     }
 
-    Row read() throws SQLException, SinkException {
+    /** Reads the row in a transaction of its own. The table may be missing. */
+    Row find() throws SQLException, SinkException {
         if (!exists) {
             Map<String, String> columns = table.columns();
             if (columns == null) {
@@ -56,6 +57,11 @@ final class PositionTable {
             table.requireColumns(columns, COLUMNS);
             exists = true;
         }
+        return session.transact(this::read);
+    }
+
+    /** Reads the row in the current transaction. */
+    Row read() throws SQLException, SinkException {
         try (PreparedStatement select = connection.prepareStatement(
                 table.sql(
                         "SELECT {owner}, {revision}, {group_id}, {sequence}, {chain_digest}, {last_event} FROM {table} WHERE {name} = ?"))) {
@@ -88,24 +94,30 @@ final class PositionTable {
         return value == null ? "" : value;
     }
 
-    /** Creates the table and the row if they are missing. Needs auto-commit. */
+    /** Creates the table and the row if they are missing, in transactions of their own. */
     void create() throws SQLException, SinkException {
         table.require(
                 "{name} VARCHAR(100) NOT NULL PRIMARY KEY, {epoch} BIGINT NOT NULL, {owner} VARCHAR(100),"
                         + " {revision} BIGINT NOT NULL, {group_id} VARCHAR(16), {sequence} BIGINT NOT NULL,"
                         + " {chain_digest} VARCHAR(16), {last_event} BIGINT NOT NULL",
                 COLUMNS);
-        if (!hasRow()) {
-            try (PreparedStatement insert = connection.prepareStatement(
-                    table.sql(
-                            "INSERT INTO {table} ({name}, {epoch}, {revision}, {sequence}, {last_event}) VALUES (?, 0, 0, 0, 0)"))) {
-                insert.setString(1, name);
-                insert.executeUpdate();
+        if (!session.transact(this::hasRow)) {
+            try {
+                session.transact(this::insertRow);
             } catch (SQLException e) {
-                if (!hasRow()) { // otherwise another exporter was faster
+                if (!session.transact(this::hasRow)) { // otherwise another exporter was faster
                     throw e;
                 }
             }
+        }
+    }
+
+    private int insertRow() throws SQLException {
+        try (PreparedStatement insert = connection.prepareStatement(
+                table.sql(
+                        "INSERT INTO {table} ({name}, {epoch}, {revision}, {sequence}, {last_event}) VALUES (?, 0, 0, 0, 0)"))) {
+            insert.setString(1, name);
+            return insert.executeUpdate();
         }
     }
 
@@ -119,25 +131,33 @@ final class PositionTable {
         }
     }
 
-    /** Starts a new epoch in the current transaction, which must be empty, and returns the row. */
-    Row fence() throws SQLException, SinkException {
+    /** Commits a new epoch if the contents match the row, and returns the row. */
+    Row fence(Contents contents) throws SQLException, SinkException {
         epoch = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        try {
+        Session.Work<Row> fence = () -> {
             setEpoch();
+            Row row = read();
+            contents.verify(row.lastEvent());
+            return row;
+        };
+        try {
+            return session.transact(fence);
         } catch (SQLException e) {
-            if (dialect != Dialect.POSTGRESQL || !LOCK_TIMEOUT.equals(e.getSQLState())) {
+            if (session.dialect != Dialect.POSTGRESQL || !LOCK_TIMEOUT.equals(e.getSQLState())) {
                 throw unlessDropped(e);
             }
-            connection.rollback();
-            terminateLockHolder();
-            setEpoch();
         }
-        return read();
+        try {
+            session.transact(this::terminateLockHolder);
+        } catch (SQLException e) {
+            // not permitted, so only the holder's timeouts can end it
+        }
+        return session.transact(fence);
     }
 
     private void setEpoch() throws SQLException {
-        if (dialect == Dialect.POSTGRESQL) {
-            table.execute("SET LOCAL lock_timeout = '1s'");
+        if (session.dialect == Dialect.POSTGRESQL) {
+            session.execute("SET LOCAL lock_timeout = '1s'");
         }
         try (PreparedStatement update = connection.prepareStatement(
                 table.sql("UPDATE {table} SET {epoch} = ?, {revision} = {revision} + 1 WHERE {name} = ?"))) {
@@ -151,15 +171,13 @@ final class PositionTable {
      * Ends the session of an exporter that is frozen or cut off within a transaction. PostgreSQL's own timeouts miss one
      * that stopped while sending a statement. A row's {@code xmax} is the transaction that is updating it.
      */
-    private void terminateLockHolder() throws SQLException {
+    private boolean terminateLockHolder() throws SQLException {
         try (PreparedStatement terminate = connection.prepareStatement(
                 table.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user"
                         + " AND application_name = current_setting('application_name')"
                         + " AND backend_xid = (SELECT xmax FROM {table} WHERE {name} = ?)"))) {
             terminate.setString(1, name);
-            terminate.execute();
-        } catch (SQLException e) {
-            connection.rollback(); // not permitted, so only the session's timeouts can end it
+            return terminate.execute();
         }
     }
 

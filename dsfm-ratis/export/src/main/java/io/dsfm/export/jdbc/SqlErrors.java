@@ -12,6 +12,7 @@ import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Tells outages from errors that need an operator. An error of an unknown kind counts as an outage. */
 final class SqlErrors {
@@ -23,6 +24,9 @@ final class SqlErrors {
     /** SQLite's busy, locked, I/O error and disk full. */
     private static final Set<Integer> SQLITE_TRANSIENT = Set.of(5, 6, 10, 13);
 
+    private static final Pattern POOL_DENIAL = Pattern.compile("authentication failed|no such (user|database)");
+
+    private static final String REFUSED = "the database refused the export: ";
     private static final int MESSAGE_CHARS_MAX = 500;
 
     private SqlErrors() {}
@@ -48,27 +52,44 @@ final class SqlErrors {
         }
         String state = state(failure);
         message += state.isEmpty() ? "" : " (SQLSTATE " + state + ")";
-        return isPermanent(failure)
-                ? new SinkException(Kind.PERMANENT, "the database refused the export: " + message + advice(state))
-                : new SinkException(Kind.TRANSIENT, message);
+        if (isLoginDenied(failure)) {
+            return SinkException.denied(
+                    REFUSED + message + "; check the user, the password and the server's access rules", null);
+        }
+        if (!isPermanent(failure)) {
+            return new SinkException(Kind.TRANSIENT, message + advice(state));
+        }
+        return state.equals("42501")
+                ? SinkException.denied(REFUSED + message + advice(state), null)
+                : new SinkException(Kind.PERMANENT, REFUSED + message + advice(state));
+    }
+
+    private static boolean isLoginDenied(SQLException failure) {
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException) {
+                return true;
+            }
+        }
+        String state = state(failure);
+        if (failure.getClass().getName().startsWith("org.postgresql.") && state.startsWith("08")) {
+            // The driver reports a missing password as a failed connection, and PgBouncer has one state for all errors.
+            return state.equals("08004")
+                    || POOL_DENIAL.matcher(String.valueOf(failure.getMessage())).find();
+        }
+        return state.startsWith("28") && isPermanent(failure);
     }
 
     private static String advice(String state) {
-        if (state.startsWith("28") || state.equals("08004")) {
-            return "; check the user, the password and the server's access rules";
+        if (state.equals("42P05") || state.equals("26000")) {
+            return "; behind a pool in transaction mode, add prepareThreshold=0 to the URL";
         }
         return state.equals("42501")
                 ? "; the user needs SELECT and INSERT on the events, SELECT, INSERT and UPDATE on the position, and CREATE for a missing table"
                 : "";
     }
 
-    static boolean isPermanent(SQLException failure) {
+    private static boolean isPermanent(SQLException failure) {
         String state = state(failure);
-        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertificateException) {
-                return true;
-            }
-        }
         if (failure instanceof SQLTransientException || failure instanceof SQLRecoverableException) {
             return false;
         }
@@ -76,8 +97,8 @@ final class SqlErrors {
             return !SQLITE_TRANSIENT.contains(failure.getErrorCode());
         }
         if (failure.getClass().getName().startsWith("org.postgresql.") && state.startsWith("08")) {
-            // The driver reports a missing password and a bad setting in the URL as failed connections.
-            return state.equals("08004") || String.valueOf(failure.getMessage()).startsWith("Invalid ");
+            // The driver reports a bad setting in the URL as a failed connection.
+            return String.valueOf(failure.getMessage()).startsWith("Invalid ");
         }
         return (state.length() == 5 && PERMANENT_CLASSES.contains(state.substring(0, 2)))
                 || (failure instanceof SQLNonTransientException

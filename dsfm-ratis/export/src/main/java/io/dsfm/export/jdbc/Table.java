@@ -28,14 +28,16 @@ final class Table {
 
     private static final Pattern COLUMN = Pattern.compile("\\{(\\w+)}");
 
+    final Session session;
     final Connection connection;
     final String name;
     private final String quote;
     private final boolean isUpperCase;
     private final boolean isLowerCase;
 
-    Table(Connection connection, String name) throws SQLException {
-        this.connection = connection;
+    Table(Session session, String name) throws SQLException {
+        this.session = session;
+        this.connection = session.connection;
         this.name = name;
         DatabaseMetaData metadata = connection.getMetaData();
         this.quote = metadata.getIdentifierQuoteString().strip();
@@ -68,15 +70,25 @@ final class Table {
         return quote + folded + quote;
     }
 
-    void execute(String template) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute(sql(template));
+    /** Runs a statement in a transaction of its own. */
+    void execute(String template) throws SQLException, SinkException {
+        session.transact(() -> session.execute(sql(template)));
+    }
+
+    /** Returns each column's type by its lower-case name, or null if the table is missing. Uses its own transaction. */
+    @Nullable
+    Map<String, String> columns() throws SQLException, SinkException {
+        try {
+            return session.transact(this::selectColumns);
+        } catch (SQLException e) {
+            if (SqlErrors.isMissingTable(e)) {
+                return null;
+            }
+            throw e;
         }
     }
 
-    /** Returns the type of each column by its lower-case name, or null if the table is missing. Needs auto-commit. */
-    @Nullable
-    Map<String, String> columns() throws SQLException {
+    private Map<String, String> selectColumns() throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql("SELECT * FROM {table} WHERE 1 = 0"))) {
             ResultSetMetaData columns = rows.getMetaData();
@@ -85,11 +97,6 @@ final class Table {
                 types.put(columns.getColumnName(i).toLowerCase(Locale.ROOT), columns.getColumnTypeName(i));
             }
             return types;
-        } catch (SQLException e) {
-            if (SqlErrors.isMissingTable(e)) {
-                return null;
-            }
-            throw e;
         }
     }
 

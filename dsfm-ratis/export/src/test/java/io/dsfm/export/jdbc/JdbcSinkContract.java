@@ -16,18 +16,22 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What {@link JdbcSink} does in every database. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class JdbcSinkContract {
 
     static final Instant TIME = Instant.parse("2030-01-31T18:00:00.123456789Z");
@@ -159,6 +163,21 @@ abstract class JdbcSinkContract {
         sink.disconnect();
         assertThat(column("SELECT n FROM " + table)).isEmpty();
         assertThat(sink.read().position()).isNull();
+    }
+
+    @Test
+    void abandonsALoginThatHangsAndClosesItsConnectionLater() throws Exception {
+        CompletableFuture<Connection> login = new CompletableFuture<>();
+        JdbcSink sink = closeLater(
+                JdbcSink.builder(login::join).timeout(Duration.ofMillis(50)).events(table, FORMAT));
+
+        assertFails(Kind.TRANSIENT, "no answer: timeoutMillis=50", sink::read);
+
+        Connection late = connect();
+        login.complete(late);
+        while (!late.isClosed()) {
+            Thread.sleep(1);
+        }
     }
 
     @Test

@@ -144,9 +144,14 @@ public final class Postgres implements AutoCloseable {
         return DriverManager.getConnection(url(), USER, PASSWORD);
     }
 
-    private Process run(String program, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
+    /** Returns the start of a command that runs a server, to which the caller appends. */
+    public static List<String> unprivileged() {
+        return new ArrayList<>(
                 IS_ROOT ? List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups") : List.of());
+    }
+
+    private Process run(String program, String... arguments) throws IOException {
+        List<String> command = unprivileged();
         command.addAll(List.of(
                 programs.resolve(program).toString(),
                 "-D",

@@ -19,10 +19,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @Tag("slow")
-@Timeout(120)
 final class PostgresSinkTest extends JdbcSinkContract {
 
     private static Postgres postgres;
@@ -121,6 +119,24 @@ final class PostgresSinkTest extends JdbcSinkContract {
         }
 
         assertFails(Kind.TRANSIENT, "", () -> write(sink, 1));
+    }
+
+    @Test
+    void theServerGivesUpOnAReadThatWaitsForALock() throws Exception {
+        fenced();
+        JdbcSink sink = closeLater(
+                JdbcSink.builder(this::connect).timeout(Duration.ofSeconds(1)).events(table, FORMAT));
+        try (Connection other = connect();
+                Statement statement = other.createStatement()) {
+            other.setAutoCommit(false);
+            statement.execute("LOCK " + table + "_position");
+
+            assertFails(Kind.TRANSIENT, "", sink::read);
+
+            while (!column("SELECT pid FROM pg_locks WHERE NOT granted").isEmpty()) {
+                Thread.sleep(20); // otherwise each retry would use up one more of the server's connections
+            }
+        }
     }
 
     @Test
