@@ -79,7 +79,9 @@
         <jgrapht.version>1.5.2</jgrapht.version>
         <jctools.version>4.0.7</jctools.version>
         <jspecify.version>1.0.1</jspecify.version>
+        <jose4j.version>0.9.7</jose4j.version>
         <kafka.version>4.3.2</kafka.version>
+        <kerby.version>2.1.2</kerby.version>
         <logback.version>1.6.8</logback.version>
         <metrics.version>4.2.40</metrics.version>
         <netty.version>4.2.21.Final</netty.version>
@@ -387,6 +389,11 @@
                 <groupId>org.apache.kafka</groupId>
                 <artifactId>kafka-clients</artifactId>
                 <version>${kafka.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.bitbucket.b_c</groupId>
+                <artifactId>jose4j</artifactId>
+                <version>${jose4j.version}</version>
             </dependency>
             <dependency>
                 <groupId>com.h2database</groupId>

@@ -4,24 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.export.JsonEvent;
 import java.util.HexFormat;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** Encodes an event as the value of a Kafka record. */
 final class EventJson {
 
     private static final int FIELDS_CHARS = 128;
 
-    private static final Pattern START = Pattern.compile("\\{\"sequence\":(\\d{1,18}),\"ordinal\":");
-
     private EventJson() {}
-
-    /** Returns the sequence of an encoded event, or 0 for any other value. */
-    static long sequence(byte @Nullable [] value) {
-        Matcher start = START.matcher(value == null ? "" : new String(value, UTF_8));
-        return start.lookingAt() ? Long.parseLong(start.group(1)) : 0;
-    }
 
     static byte[] encode(JsonEvent event) {
         StringBuilder json = new StringBuilder(FIELDS_CHARS + event.json().length());

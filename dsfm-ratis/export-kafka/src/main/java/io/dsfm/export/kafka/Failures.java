@@ -2,10 +2,12 @@ package io.dsfm.export.kafka;
 
 import io.dsfm.export.SinkException;
 import io.dsfm.export.SinkException.Kind;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
@@ -24,12 +26,27 @@ final class Failures {
 
     private static final int CAUSES_MAX = 8;
 
+    /** Messages that only wrap another. */
+    private static final String CONSTRUCTOR = "Failed to (create new|construct) [\\w ]+";
+
+    private static final Pattern LOGIN_OUTAGE = Pattern.compile(
+            "javax?\\.(io|net|net\\.ssl)\\.\\w+Exception|JwtRetrieverException|while retrieving token|Cannot get a KDC reply");
+    private static final Pattern LOGIN_DENIAL =
+            Pattern.compile("response code 40[013] |PKIX path|No subject alternative");
+
     private Failures() {}
 
-    /** Classifies the failure of a client's constructor. Only an unknown host name can heal without a restart. */
+    /**
+     * Classifies the failure of a client's constructor, which resolves host names, reads key files and logs in. Settings
+     * that have worked before may work again, as when a key file is being replaced.
+     */
     static SinkException ofCreation(Exception failure, boolean hasLogin) {
-        if (describe(failure).contains("No resolvable bootstrap urls")) {
+        String text = describe(failure);
+        if (text.contains("No resolvable bootstrap urls")) {
             return new SinkException(Kind.TRANSIENT, "cannot resolve the host name of any Kafka broker", failure);
+        }
+        if (has(failure, LoginException.class) && !text.contains("No LoginModule found")) {
+            return ofLogin(failure, text);
         }
         if (hasLogin && has(failure, IllegalArgumentException.class, LoginException.class, SecurityException.class)) {
             // Kafka's message quotes the token that it could not parse, which may be the password.
@@ -39,7 +56,19 @@ final class Failures {
                             + " username=\"...\" password=\"...\"; (with the final semicolon, and a module that fits"
                             + " sasl.mechanism)");
         }
-        return new SinkException(Kind.PERMANENT, "invalid Kafka settings: " + describe(failure), failure);
+        return SinkException.denied("invalid Kafka settings: " + text, failure);
+    }
+
+    /** JAAS keeps only the stack trace of a login module's unchecked exception, as the text of its own. */
+    private static SinkException ofLogin(Exception failure, String text) {
+        // A token endpoint's response may contain tokens.
+        String reason =
+                text.lines().findFirst().orElse("").replaceAll("Response: .*|([a-z]\\w*\\.)+(?=\\w+Exception)", "");
+        boolean isOutage =
+                has(failure, IOException.class) || LOGIN_OUTAGE.matcher(text).find();
+        return isOutage && !LOGIN_DENIAL.matcher(text).find()
+                ? new SinkException(Kind.TRANSIENT, "the token endpoint or KDC for Kafka is unavailable: " + reason)
+                : SinkException.denied("cannot log in to Kafka: " + reason + "; check the credentials", null);
     }
 
     /**
@@ -60,14 +89,12 @@ final class Failures {
     static SinkException of(Exception failure) {
         String text = describe(failure);
         if (has(failure, AuthenticationException.class)) {
-            return new SinkException(
-                    Kind.PERMANENT,
+            return SinkException.denied(
                     "Kafka authentication failed: " + text + "; check the user, the password and the security settings",
                     failure);
         }
         if (has(failure, AuthorizationException.class)) {
-            return new SinkException(
-                    Kind.PERMANENT,
+            return SinkException.denied(
                     "Kafka denied access: " + text + "; allow Read, Write and DescribeConfigs on the topic and its"
                             + " position topic, Create if they are missing, and Write on the transactional id",
                     failure);
@@ -99,6 +126,8 @@ final class Failures {
     private static String describe(Exception failure) {
         return causes(failure).stream()
                 .filter(cause -> !(cause instanceof ExecutionException))
+                .filter(cause -> cause.getCause() == null
+                        || !String.valueOf(cause.getMessage()).matches(CONSTRUCTOR))
                 .map(cause -> Objects.requireNonNullElse(cause.getMessage(), cause.toString()))
                 .map(message -> message.replaceFirst("[.\\s]+$", ""))
                 .distinct()

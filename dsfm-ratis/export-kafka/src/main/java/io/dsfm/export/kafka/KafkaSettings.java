@@ -37,6 +37,8 @@ public final class KafkaSettings {
     private static final int BATCH_BYTES = 256 * 1024;
     private static final int REQUEST_TIMEOUT_MILLIS = 10_000;
     private static final int RETRY_MILLIS = 5_000;
+    private static final int BLOCK_MILLIS_MAX = 60_000;
+    private static final int LINGER_MILLIS_MAX = 5;
 
     /** The settings that exactly-once delivery depends on, with their accepted values. */
     private static final Map<String, List<String>> FIXED = Map.of(
@@ -177,6 +179,11 @@ public final class KafkaSettings {
         return properties.containsKey(JAAS);
     }
 
+    /** Whether the topic may hold events in another form than the sink's own. */
+    boolean hasInterceptors() {
+        return properties.containsKey("interceptor.classes");
+    }
+
     /** How long a call may take, including the client's own retries. */
     Duration callTimeout() {
         return Duration.ofMillis(number("default.api.timeout.ms", requestMillis() + RETRY_MILLIS));
@@ -200,6 +207,9 @@ public final class KafkaSettings {
         all.put("client.id", "dsfm-export");
         all.put("request.timeout.ms", REQUEST_TIMEOUT_MILLIS);
         all.put("default.api.timeout.ms", (int) callTimeout().toMillis());
+        // By default, a request to an OAuth token endpoint has no time limit.
+        all.put("sasl.login.connect.timeout.ms", REQUEST_TIMEOUT_MILLIS);
+        all.put("sasl.login.read.timeout.ms", REQUEST_TIMEOUT_MILLIS);
         all.put("metric.reporters", "");
         all.put("enable.metrics.push", false);
         all.putAll(properties);
@@ -222,8 +232,12 @@ public final class KafkaSettings {
     /** Returns the producer's settings for a topic that accepts batches of up to {@code maxMessageBytes}. */
     Map<String, Object> producer(String transactionalId, int maxMessageBytes) {
         Map<String, Object> all = admin();
-        all.putIfAbsent("max.block.ms", callTimeout().toMillis());
-        all.putIfAbsent("delivery.timeout.ms", requestMillis() + number("linger.ms", 0) + RETRY_MILLIS);
+        // A file that other producers share may ask them to block for ever, or to linger. This one waits for each
+        // batch.
+        int callMillis = (int) callTimeout().toMillis();
+        all.put("max.block.ms", Math.min(number("max.block.ms", callMillis), Math.max(callMillis, BLOCK_MILLIS_MAX)));
+        all.put("linger.ms", Math.min(number("linger.ms", LINGER_MILLIS_MAX), LINGER_MILLIS_MAX));
+        all.putIfAbsent("delivery.timeout.ms", requestMillis() + RETRY_MILLIS);
         all.putIfAbsent("max.request.size", Math.max(maxMessageBytes, 1024 * 1024));
         // The broker would reject a larger batch, and the producer would have to split and resend it.
         all.put("batch.size", Math.min(number("batch.size", BATCH_BYTES), maxMessageBytes));

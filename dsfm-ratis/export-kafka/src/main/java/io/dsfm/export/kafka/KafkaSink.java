@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.export.Checkpoint;
 import io.dsfm.export.EventFormat;
+import io.dsfm.export.Exporter;
 import io.dsfm.export.JsonEvent;
+import io.dsfm.export.Position;
 import io.dsfm.export.Sink;
 import io.dsfm.export.SinkException;
 import io.dsfm.export.SinkException.Kind;
@@ -17,22 +19,29 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes each event as a JSON record to partition 0 of a topic. Consumers must use {@code read_committed}.
@@ -41,13 +50,20 @@ import org.jspecify.annotations.Nullable;
  * offsets would expire. All exporters of a topic share the transactional id {@code dsfm-export-TOPIC}, so {@link #fence}
  * makes the broker finish the previous writer's transaction and reject its later ones. {@link #read} has no producer.
  *
+ * <p>Kafka does not fsync, so the two topics may lose different tails. {@link #fence} therefore compares the checkpoint
+ * with the newest event: the export continues after events that the checkpoint lacks, and stops at missing ones.
+ *
  * <p>Threading: the exporter's thread.
  */
 public final class KafkaSink implements Sink {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
+
     private static final int TOPIC_CHARS_MAX = 249 - Topics.POSITION_SUFFIX.length();
-    private static final String POSITION_KEY = "position";
     private static final Duration TOPIC_CHECK_INTERVAL = Duration.ofMillis(500);
+
+    /** Bounds the search for the newest event among the records of other producers. */
+    private static final long SEARCHED_OFFSETS_MAX = 1_000_000;
 
     /** Time to abort an open transaction, which would otherwise block consumers until it times out. */
     private static final Duration ABORT_TIMEOUT = Duration.ofSeconds(2);
@@ -64,9 +80,10 @@ public final class KafkaSink implements Sink {
     /** The offset after the last committed event. */
     private long offsetEnd;
 
-    /** The sequence of the topic's last event if the export has no position, as after its deletion; otherwise 0. */
-    private long foundSequence;
+    /** As found by {@link #fence}. */
+    private NewestEvent newest = NewestEvent.NONE;
 
+    private boolean hadPosition;
     private long topicsCheckedNanos;
 
     /**
@@ -88,9 +105,9 @@ public final class KafkaSink implements Sink {
     public Checkpoint read() throws SinkException {
         return call(() -> {
             if (reader == null) {
-                reader = newReader(prepareTopics().positions(), POSITION_KEY::equals);
+                reader = newReader(prepareTopics().positions(), StoredCheckpoint::isIn, 0);
             }
-            StoredCheckpoint stored = decode(reader.stable());
+            StoredCheckpoint stored = StoredCheckpoint.of(reader.stable());
             return stored == null ? Checkpoint.NONE : stored.checkpoint();
         });
     }
@@ -101,42 +118,66 @@ public final class KafkaSink implements Sink {
         closeReader(); // the topics may have been replaced while it followed them
         return call(() -> {
             Topics found = prepareTopics();
-            producer = create(() -> new KafkaProducer<>(
-                    settings.producer("dsfm-export-" + topic, found.maxMessageBytes()),
-                    new ByteArraySerializer(),
-                    new ByteArraySerializer()));
-            producer.initTransactions();
-            StoredCheckpoint stored = decode(readLast(found.positions(), POSITION_KEY::equals));
-            Checkpoint checkpoint = Checkpoint.NONE;
-            offsetEnd = 0;
+            startProducer(found);
+            long positionsEnd = found.positions().offsetEnd(admin());
+            var stored = StoredCheckpoint.of(readLast(found.positions(), StoredCheckpoint::isIn, 0, positionsEnd));
+            long eventsEnd = found.events().offsetEnd(admin());
             if (stored != null) {
-                found.requireContinues(stored, found.events().offsetEnd(admin()));
-                checkpoint = stored.checkpoint();
-                offsetEnd = stored.offsetEnd();
+                found.requireContinues(stored, eventsEnd);
             }
-            foundSequence =
-                    checkpoint.position() == null ? EventJson.sequence(readLast(found.events(), key -> true)) : 0;
+            findNewestEvent(found, stored == null ? 0 : stored.offsetEnd(), eventsEnd);
+            Checkpoint checkpoint = stored == null ? Checkpoint.NONE : stored.checkpoint();
+            Position position = checkpoint.position();
+            hadPosition = position != null;
+            if (position != null && position.sequence() < newest.sequence()) {
+                LOG.warn(
+                        "Kafka has lost the newest positions, continuing after the topic's newest event: topic={}, position={}, newest={}",
+                        topic,
+                        position.sequence(),
+                        newest.sequence());
+            }
             return checkpoint;
         });
     }
 
-    /** Reads beyond the last stable offset, where an unrelated open transaction would hide committed records. */
-    private byte @Nullable [] readLast(Topics.Topic from, Predicate<@Nullable String> isWanted)
-            throws SinkException, ExecutionException, InterruptedException {
-        try (LastRecord last = newReader(from, isWanted)) {
-            return last.before(from.offsetEnd(admin()));
+    private void startProducer(Topics found) throws SinkException, ExecutionException, InterruptedException {
+        String id = "dsfm-export-" + topic;
+        TransactionRepair repair = new TransactionRepair(admin(), id, found);
+        repair.restoreEpoch();
+        Producer<byte[], byte[]> writer = create(() -> new KafkaProducer<>(
+                settings.producer(id, found.maxMessageBytes()), new ByteArraySerializer(), new ByteArraySerializer()));
+        producer = writer;
+        writer.initTransactions();
+        for (TopicPartition hanging : repair.hanging()) {
+            writer.beginTransaction();
+            await(writer.send(new ProducerRecord<>(hanging.topic(), 0, TransactionRepair.KEY, null)));
+            writer.abortTransaction();
         }
     }
 
-    private @Nullable StoredCheckpoint decode(byte @Nullable [] value) throws SinkException {
-        try {
-            return value == null ? null : StoredCheckpoint.decode(value);
-        } catch (IllegalArgumentException e) {
-            throw new SinkException(
-                    Kind.PERMANENT,
-                    "the stored position has an unknown format: topic=" + positionTopic(topic)
-                            + "; if a newer version of DSFM wrote it, use that version",
-                    e);
+    /** Offsets alone cannot show a loss, because aborted records and markers may have taken those of the lost events. */
+    private void findNewestEvent(Topics found, long exportedEnd, long topicEnd)
+            throws SinkException, ExecutionException, InterruptedException {
+        long first = Math.max(0, Math.max(exportedEnd - 1, topicEnd - SEARCHED_OFFSETS_MAX));
+        Predicate<ConsumerRecord<String, byte[]>> isEvent =
+                record -> NewestEvent.of(record.value()).sequence() > 0
+                        || (settings.hasInterceptors() && record.offset() == exportedEnd - 1);
+        var last = readLast(found.events(), isEvent, first, topicEnd);
+        if (last == null
+                && first < exportedEnd
+                && found.events().offset(admin(), OffsetSpec.earliest()) < exportedEnd) {
+            throw found.lostEvents(exportedEnd);
+        }
+        newest = last == null ? NewestEvent.NONE : NewestEvent.of(last.value());
+        offsetEnd = last == null ? exportedEnd : last.offset() + 1;
+    }
+
+    /** Reads beyond the last stable offset, where an unrelated open transaction would hide committed records. */
+    private @Nullable ConsumerRecord<String, byte[]> readLast(
+            Topics.Topic from, Predicate<ConsumerRecord<String, byte[]>> isWanted, long first, long end)
+            throws SinkException {
+        try (LastRecord last = newReader(from, isWanted, first)) {
+            return last.before(end);
         }
     }
 
@@ -151,20 +192,27 @@ public final class KafkaSink implements Sink {
         for (StreamResult result : results) {
             events.addAll(format.events(result));
         }
-        if (!results.isEmpty() && results.get(0).sequence() <= foundSequence) {
-            // This fails as fenced if another exporter wrote those events after the position was read.
-            commit(List.of(), Checkpoint.NONE);
-            throw new SinkException(
-                    Kind.PERMANENT,
-                    "the topic already has events, but no export position: topic=" + topic + ", newest=" + foundSequence
-                            + ", next=" + results.get(0).sequence()
-                            + "; if they are this group's, continue with --from "
-                            + (foundSequence + 1) + "; otherwise choose another --topic");
+        long found = newest.sequence();
+        if (!results.isEmpty() && results.get(0).sequence() <= found) {
+            if (!hadPosition) {
+                // This fails as fenced if another exporter wrote those events after the position was read.
+                commit(List.of(), Checkpoint.NONE);
+                throw new SinkException(
+                        Kind.PERMANENT,
+                        "the topic already has events, but no export position: topic=" + topic + ", newest=" + found
+                                + ", next=" + results.get(0).sequence()
+                                + "; if they are this group's, continue with --from " + (found + 1)
+                                + "; otherwise choose another --topic");
+            }
+            if (!newest.fits(results, events)) {
+                throw new SinkException(
+                        Kind.PERMANENT,
+                        "the topic's newest event is not this group's: topic=" + topic + ", sequence=" + found
+                                + "; choose another --topic");
+            }
+            events.removeIf(event -> event.sequence() <= found);
         }
         commit(events, checkpoint);
-        if (!results.isEmpty()) {
-            foundSequence = 0;
-        }
     }
 
     private void commit(List<JsonEvent> events, Checkpoint checkpoint) throws SinkException {
@@ -194,10 +242,9 @@ public final class KafkaSink implements Sink {
         for (JsonEvent event : events) {
             sent.add(writer.send(new ProducerRecord<>(topic, 0, null, EventJson.encode(event))));
         }
-        writer.flush();
         long end = offsetEnd;
         for (Future<RecordMetadata> record : sent) {
-            long offset = record.get().offset();
+            long offset = await(record).offset();
             // A broker that creates topics on demand silently replaces a deleted one.
             if (offset >= 0 && offset < end) {
                 throw new SinkException(Kind.TRANSIENT, "the topic's offsets went backwards: topic=" + topic);
@@ -205,10 +252,20 @@ public final class KafkaSink implements Sink {
             end = Math.max(end, offset + 1); // the offset is unknown if the broker saw the batch twice
         }
         byte[] value = new StoredCheckpoint(checkpoint, found.events().id(), end).encode();
-        var unused =
-                writer.send(new ProducerRecord<>(found.positions().name(), 0, POSITION_KEY.getBytes(UTF_8), value));
+        var unused = writer.send(
+                new ProducerRecord<>(found.positions().name(), 0, StoredCheckpoint.KEY.getBytes(UTF_8), value));
         writer.commitTransaction(); // fails if a send has failed
         return end;
+    }
+
+    /** The producer's own delivery timeout does not run while it looks for the transaction coordinator. */
+    private RecordMetadata await(Future<RecordMetadata> sent) throws ExecutionException, InterruptedException {
+        long millis = settings.callTimeout().toMillis();
+        try {
+            return sent.get(millis, TimeUnit.MILLISECONDS);
+        } catch (java.util.concurrent.TimeoutException e) {
+            throw new TimeoutException("no acknowledgement within " + millis + " ms");
+        }
     }
 
     private SinkException explain(Exception failure, Topics found, List<JsonEvent> events, Duration age) {
@@ -244,12 +301,14 @@ public final class KafkaSink implements Sink {
         return topics;
     }
 
-    private LastRecord newReader(Topics.Topic from, Predicate<@Nullable String> isWanted) throws SinkException {
+    private LastRecord newReader(Topics.Topic from, Predicate<ConsumerRecord<String, byte[]>> isWanted, long first)
+            throws SinkException {
         return new LastRecord(
                 create(() -> new KafkaConsumer<>(
                         settings.consumer(), new StringDeserializer(), new ByteArrayDeserializer())),
                 from.partition(),
                 isWanted,
+                first,
                 settings.callTimeout());
     }
 

@@ -25,39 +25,43 @@ final class LastRecord implements AutoCloseable {
 
     private final Consumer<String, byte[]> consumer;
     private final TopicPartition partition;
-    private final Predicate<@Nullable String> isWanted;
+    private final Predicate<ConsumerRecord<String, byte[]>> isWanted;
     private final Duration timeout;
 
-    /** The offset before which {@link #value} is the last one. */
+    /** The offset before which {@link #last} is the last one. */
     private long searchedEnd;
 
-    private byte @Nullable [] value;
+    private @Nullable ConsumerRecord<String, byte[]> last;
 
     /**
      * Takes ownership of a consumer with {@code read_committed}.
      *
-     * @param isWanted selects records by their key
+     * @param firstOffset where the search ends
      * @param timeout how long a search may make no progress
      */
     LastRecord(
             Consumer<String, byte[]> consumer,
             TopicPartition partition,
-            Predicate<@Nullable String> isWanted,
+            Predicate<ConsumerRecord<String, byte[]>> isWanted,
+            long firstOffset,
             Duration timeout) {
         this.consumer = consumer;
         this.partition = partition;
         this.isWanted = isWanted;
+        this.searchedEnd = firstOffset;
         this.timeout = timeout;
         consumer.assign(List.of(partition));
     }
 
-    /** Returns the last value before any open transaction, without waiting for that transaction. */
-    byte @Nullable [] stable() throws SinkException {
+    /** Returns the last record before any open transaction, without waiting for that transaction. */
+    @Nullable
+    ConsumerRecord<String, byte[]> stable() throws SinkException {
         return before(consumer.endOffsets(List.of(partition)).get(partition));
     }
 
-    /** Returns the last value, after waiting for every transaction that began before {@code offsetEnd}. */
-    byte @Nullable [] before(long offsetEnd) throws SinkException {
+    /** Returns the last record, after waiting for every transaction that began before {@code offsetEnd}. */
+    @Nullable
+    ConsumerRecord<String, byte[]> before(long offsetEnd) throws SinkException {
         if (offsetEnd < searchedEnd) {
             throw new SinkException(Kind.TRANSIENT, "the topic's offsets went backwards: topic=" + partition.topic());
         }
@@ -73,7 +77,7 @@ final class LastRecord implements AutoCloseable {
             }
             searchedEnd = offsetEnd;
         }
-        return value;
+        return last;
     }
 
     /** Returns whether it found a record. */
@@ -83,8 +87,8 @@ final class LastRecord implements AutoCloseable {
         long progressNanos = System.nanoTime();
         for (long offset = from; offset < offsetEnd; ) {
             for (ConsumerRecord<String, byte[]> record : consumer.poll(POLL)) {
-                if (isWanted.test(record.key())) {
-                    value = record.value();
+                if (isWanted.test(record)) {
+                    last = record;
                     isFound = true;
                 }
             }
@@ -96,7 +100,8 @@ final class LastRecord implements AutoCloseable {
                 throw new SinkException(
                         Kind.TRANSIENT,
                         "cannot read a topic to its end, because a transaction is open or the broker is down: topic="
-                                + partition.topic() + ", offset=" + offset + ", endOffset=" + offsetEnd);
+                                + partition.topic() + ", offset=" + offset + ", endOffset=" + offsetEnd
+                                + "; if this lasts, run kafka-transactions.sh find-hanging");
             }
         }
         return isFound;

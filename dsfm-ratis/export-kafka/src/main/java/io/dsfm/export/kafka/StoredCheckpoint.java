@@ -4,9 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.export.Checkpoint;
 import io.dsfm.export.Position;
+import io.dsfm.export.SinkException;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A record of the position topic: one line of text, so that Kafka's console consumer can show it.
@@ -16,8 +19,30 @@ import java.util.regex.Pattern;
  */
 record StoredCheckpoint(Checkpoint checkpoint, String topicId, long offsetEnd) {
 
+    static final String KEY = "position";
+
     private static final Pattern FORMAT = Pattern.compile("(?s)format=1 topicId=(\\S+) offsetEnd=(\\d+) revision=(\\d+)"
             + "(?: groupId=(\\S*) sequence=(\\d+) chainDigest=(\\p{XDigit}{16}))? owner=(.*)");
+
+    static boolean isIn(ConsumerRecord<String, byte[]> record) {
+        return KEY.equals(record.key());
+    }
+
+    /** Returns null for no record, and for a tombstone. */
+    static @Nullable StoredCheckpoint of(@Nullable ConsumerRecord<String, byte[]> record) throws SinkException {
+        if (record == null || record.value() == null) {
+            return null;
+        }
+        try {
+            return decode(record.value());
+        } catch (IllegalArgumentException e) {
+            throw new SinkException(
+                    SinkException.Kind.PERMANENT,
+                    "the stored position has an unknown format: topic=" + record.topic()
+                            + "; if a newer version of DSFM wrote it, use that version",
+                    e);
+        }
+    }
 
     byte[] encode() {
         StringBuilder text = new StringBuilder("format=1");

@@ -44,7 +44,11 @@ record Topics(Topic events, Topic positions, int maxMessageBytes) {
 
         /** Returns the high watermark, which is beyond the last stable offset while a transaction is open. */
         long offsetEnd(Admin admin) throws ExecutionException, InterruptedException {
-            return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+            return offset(admin, OffsetSpec.latest());
+        }
+
+        long offset(Admin admin, OffsetSpec which) throws ExecutionException, InterruptedException {
+            return admin.listOffsets(Map.of(partition, which))
                     .partitionResult(partition)
                     .get()
                     .offset();
@@ -134,18 +138,23 @@ record Topics(Topic events, Topic positions, int maxMessageBytes) {
         }
     }
 
-    /** Fails unless the events topic still has everything up to the checkpoint, apart from what retention deleted. */
+    /** Fails if the events topic was replaced since the checkpoint, or ends before it. */
     void requireContinues(StoredCheckpoint stored, long eventsOffsetEnd) throws SinkException {
-        String problem;
         if (stored.offsetEnd() > 0 && !stored.topicId().equals(events.id())) {
-            problem = "the topic was deleted after events were exported to it: topic=" + events.name();
-        } else if (eventsOffsetEnd < stored.offsetEnd()) {
-            problem = "the brokers have lost exported events: topic=" + events.name() + ", endOffset=" + eventsOffsetEnd
-                    + ", expected=" + stored.offsetEnd();
-        } else {
-            return;
+            throw discontinued("the topic was deleted after events were exported to it: topic=" + events.name());
         }
-        throw new SinkException(
+        if (eventsOffsetEnd < stored.offsetEnd()) {
+            throw lostEvents(stored.offsetEnd());
+        }
+    }
+
+    SinkException lostEvents(long offsetEnd) {
+        return discontinued(
+                "the brokers have lost exported events: topic=" + events.name() + ", missingOffset=" + (offsetEnd - 1));
+    }
+
+    private SinkException discontinued(String problem) {
+        return new SinkException(
                 Kind.PERMANENT,
                 problem + "; choose another --topic, or stop all exporters and delete " + positions.name()
                         + " to start a new export");

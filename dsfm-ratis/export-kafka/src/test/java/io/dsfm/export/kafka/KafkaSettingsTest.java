@@ -57,15 +57,20 @@ final class KafkaSettingsTest {
                         "group.id", "readers",
                         "value.serializer", "com.example.Missing",
                         "auto.offset.reset", "latest",
+                        "max.block.ms", "600000",
+                        "linger.ms", "1000",
                         "request.timeout.ms", "60000"));
 
         assertThat(settings.consumer())
                 .containsEntry("bootstrap.servers", SERVERS)
                 .containsEntry("auto.offset.reset", "none")
+                .containsKeys("sasl.login.connect.timeout.ms", "sasl.login.read.timeout.ms")
                 .doesNotContainKey("group.id");
         assertThat(settings.producer("id", 2_000))
                 .containsEntry("acks", "all")
                 .containsEntry("batch.size", 2_000)
+                .containsEntry("max.block.ms", 65_000)
+                .containsEntry("linger.ms", 5)
                 .containsEntry("delivery.timeout.ms", 65_000);
         assertThat(settings.unknownKeys()).isEmpty();
     }

@@ -36,8 +36,8 @@ final class Broker implements AutoCloseable {
             process.roles=broker,controller
             node.id=1
             log.dirs=data
-            listeners=PLAINTEXT://127.0.0.1:%1$d,SASL_PLAINTEXT://127.0.0.1:%2$d,CONTROLLER://127.0.0.1:%3$d
-            listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT
+            listeners=PLAINTEXT://127.0.0.1:%1$d,SASL_PLAINTEXT://127.0.0.1:%2$d,CONTROLLER://127.0.0.1:%3$d%5$s
+            listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SSL:SSL,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT
             controller.listener.names=CONTROLLER
             controller.quorum.voters=1@127.0.0.1:%3$d
             sasl.enabled.mechanisms=PLAIN
@@ -76,12 +76,22 @@ final class Broker implements AutoCloseable {
 
     /** Formats a directory and starts the broker, without waiting for it. */
     Broker(Path directory, List<String> flags) throws IOException {
+        this(directory, flags, "", "");
+    }
+
+    /**
+     * Starts a broker with more settings.
+     *
+     * @param listeners each preceded by a comma, and named after its security protocol
+     */
+    Broker(Path directory, List<String> flags, String listeners, String settings) throws IOException {
         this.directory = Files.createDirectories(directory);
         String jaas = "org.apache.kafka.common.security.plain.PlainLoginModule required user_" + USER + "=\""
                 + PASSWORD.replace("\\", "\\\\").replace("\"", "\\\"") + "\";";
         Files.writeString(
                 directory.resolve("server.properties"),
-                CONFIG.formatted(ports.get(0), ports.get(1), ports.get(2), jaas.replace("\\", "\\\\")));
+                CONFIG.formatted(ports.get(0), ports.get(1), ports.get(2), jaas.replace("\\", "\\\\"), listeners)
+                        + settings);
         Files.writeString(directory.resolve("logback.xml"), LOGGING);
         start(java(
                 flags,
@@ -125,7 +135,16 @@ final class Broker implements AutoCloseable {
     /** Sends SIGKILL and starts the broker again, without waiting for it. */
     void killAndRestart(List<String> flags) throws IOException {
         process.kill();
+        restart(flags);
+    }
+
+    void restart(List<String> flags) throws IOException {
         start(command(flags));
+    }
+
+    /** Returns the file with the records of a topic's first partition. */
+    Path segment(String topic) {
+        return directory.resolve("data/" + topic + "-0/00000000000000000000.log");
     }
 
     /** Returns the values of a topic's first partition, as an ordinary consumer with {@code read_committed} sees them. */

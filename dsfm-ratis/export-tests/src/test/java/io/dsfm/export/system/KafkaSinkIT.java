@@ -1,59 +1,36 @@
 package io.dsfm.export.system;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dsfm.export.Checkpoint;
-import io.dsfm.export.JsonEvent;
-import io.dsfm.export.Position;
 import io.dsfm.export.SinkException;
 import io.dsfm.export.SinkException.Kind;
-import io.dsfm.export.kafka.KafkaSettings;
 import io.dsfm.export.kafka.KafkaSink;
-import io.dsfm.ratis.stream.StreamResult;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
-import java.util.stream.LongStream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerInterceptor;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.assertj.core.api.AbstractStringAssert;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Kafka sink against a real broker. Each test has a topic of its own. */
-@Timeout(300)
-final class KafkaSinkIT {
-
-    private static Broker broker;
-    private static Admin admin;
-
-    private final List<KafkaSink> sinks = new ArrayList<>();
-    private String topic;
-    private String positions;
+final class KafkaSinkIT extends KafkaFixture {
 
     /** Runs an action when a transaction has written its events, but not yet its checkpoint. */
-    public static final class BeforeCheckpoint implements ProducerInterceptor<byte[], byte[]> {
+    public static class BeforeCheckpoint implements ProducerInterceptor<byte[], byte[]> {
 
         static final Map<String, String> SETTING = Map.of("interceptor.classes", BeforeCheckpoint.class.getName());
         static volatile FutureTask<?> action = new FutureTask<>(() -> 0);
@@ -73,30 +50,18 @@ final class KafkaSinkIT {
         public void close() {}
     }
 
-    @BeforeAll
-    static void startBroker(@TempDir Path directory) throws Exception {
-        broker = new Broker(directory, Launcher.QUICK_START);
-        broker.awaitReady();
-        admin = Admin.create(Map.of("bootstrap.servers", broker.address()));
-    }
+    /** Replaces the events, as an interceptor that encrypts them would. */
+    public static final class Masking extends BeforeCheckpoint {
 
-    @AfterAll
-    static void stopBroker() {
-        try (Broker stopping = broker;
-                Admin closing = admin) {
-            // Closes whichever was started.
+        @Override
+        public ProducerRecord<byte[], byte[]> onSend(ProducerRecord<byte[], byte[]> record) {
+            return record.key() == null ? new ProducerRecord<>(record.topic(), 0, null, new byte[1]) : record;
         }
     }
 
-    @BeforeEach
-    void nameTopics(TestInfo test) {
-        topic = test.getTestMethod().orElseThrow().getName();
-        positions = topic + ".dsfm-position";
-    }
-
-    @AfterEach
-    void disconnect() {
-        sinks.forEach(KafkaSink::disconnect);
+    @BeforeAll
+    void startBroker(@TempDir Path directory) throws Exception {
+        use(new Broker(directory, Launcher.QUICK_START));
     }
 
     @Test
@@ -257,87 +222,51 @@ final class KafkaSinkIT {
     }
 
     @Test
-    void logsInWithSaslAndKeepsThePasswordOutOfErrors() throws Exception {
-        Map<String, String> sasl = Map.of("security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN");
-        KafkaSettings settings = KafkaSettings.of(broker.saslAddress(), sasl);
-        KafkaSink sink = sink(settings.withLogin(Broker.USER, Broker.PASSWORD));
+    void continuesAfterRetentionHasDeletedAllEvents() throws Exception {
+        KafkaSink sink = sink(Map.of());
+        sink.fence();
+        write(sink, 1, 3);
+        admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(3)))
+                .all()
+                .get();
+
+        assertThat(sink.fence()).isEqualTo(at(3));
+    }
+
+    @Test
+    void findsEventsThatAnInterceptorHasChanged() throws Exception {
+        KafkaSink sink = sink(Map.of("interceptor.classes", Masking.class.getName()));
+        sink.fence();
+        write(sink, 1, 3);
+
+        assertThat(sink.fence()).isEqualTo(at(3));
+    }
+
+    @Test
+    void doesNotSkipEventsForAnotherHistorysRecord() throws Exception {
+        KafkaSink sink = sink(Map.of());
         sink.fence();
         write(sink, 1, 1);
-        assertTopicHas(1);
 
-        assertFails(Kind.PERMANENT, sink(settings.withLogin(Broker.USER, "hunter2"))::read)
-                .contains("authentication failed")
-                .doesNotContain("hunter2");
-        for (String jaas : List.of("hunter2", "hunter2 required;", "a.Module required password=my hunter2;")) {
-            Map<String, String> malformed = new HashMap<>(sasl);
-            malformed.put("sasl.jaas.config", jaas);
-            assertFails(Kind.PERMANENT, sink(KafkaSettings.of(broker.saslAddress(), malformed))::read)
-                    .contains("sasl.jaas.config")
-                    .doesNotContain("hunter2");
+        for (int sequence : List.of(3, 1_000)) { // within the next batch, and beyond it
+            produce(event(sequence).replace("1970", "1969"));
+            sink.fence();
+            assertFails(Kind.PERMANENT, () -> write(sink, 2, 4)).contains("not this group's", "sequence=" + sequence);
         }
-    }
-
-    private KafkaSink sink(Map<String, String> properties) {
-        Map<String, String> all = new HashMap<>(Map.of("request.timeout.ms", "60000", "retry.backoff.ms", "20"));
-        all.putAll(properties);
-        return sink(KafkaSettings.of(broker.address(), all));
-    }
-
-    private KafkaSink sink(KafkaSettings settings) {
-        KafkaSink sink = new KafkaSink(
-                settings,
-                topic,
-                result -> List.of(
-                        new JsonEvent(result.sequence(), 0, Instant.EPOCH, "Tick", new String(result.reply(), UTF_8))));
-        sinks.add(sink);
-        return sink;
-    }
-
-    private static Checkpoint at(long sequence) {
-        return new Checkpoint(new Position("group", sequence, -sequence), "owner", sequence);
-    }
-
-    private static StreamResult result(long sequence, String json) {
-        return new StreamResult(sequence, 0, 0, 1, 1, -sequence, json.getBytes(UTF_8), List.of(), new byte[0]);
-    }
-
-    private static void write(KafkaSink sink, long first, long last) throws SinkException {
-        sink.write(
-                LongStream.rangeClosed(first, last)
-                        .mapToObj(n -> result(n, "{}"))
-                        .toList(),
-                at(last));
     }
 
     private static void writeLarge(KafkaSink sink, int bytes) throws SinkException {
         sink.write(List.of(result(101, "{}"), result(102, "{\"a\":\"" + "x".repeat(bytes) + "\"}")), at(102));
     }
 
-    private void assertTopicHas(int count) throws Exception {
-        List<String> expected = LongStream.rangeClosed(1, count)
-                .mapToObj(n -> "{\"sequence\":" + n
-                        + ",\"ordinal\":0,\"time\":\"1970-01-01T00:00:00Z\",\"type\":\"Tick\",\"event\":{}}")
-                .toList();
-        // A commit returns before its markers are written.
-        Await.reaches("records", count, () -> (long) broker.read(topic).size());
-        assertThat(broker.read(topic)).isEqualTo(expected);
-    }
-
-    private static AbstractStringAssert<?> assertFails(Kind kind, ThrowingCallable call) {
-        SinkException failure = catchThrowableOfType(SinkException.class, call);
-        assertThat(failure).isNotNull();
-        assertThat(failure.kind()).as(failure.getMessage()).isEqualTo(kind);
-        return assertThat(failure.getMessage());
-    }
-
-    private static void create(String name, Map<String, String> config) throws Exception {
+    private void create(String name, Map<String, String> config) throws Exception {
         admin.createTopics(List.of(new NewTopic(name, 2, (short) 1).configs(config)))
                 .all()
                 .get();
         Await.until("the topic", () -> admin.listTopics().names().get().contains(name));
     }
 
-    private static void delete(String name) throws Exception {
+    private void delete(String name) throws Exception {
         admin.deleteTopics(List.of(name)).all().get();
         Await.until("the deletion", () -> !admin.listTopics().names().get().contains(name));
     }
