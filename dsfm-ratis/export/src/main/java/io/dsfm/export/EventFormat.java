@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * Converts events to JSON, for sinks that store them in that form.
  *
- * <p>Threading: the exporter's thread.
+ * <p>Threading: one call at a time, unless a sink has abandoned a call that took too long.
  */
 @FunctionalInterface
 public interface EventFormat {

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * group's schema of the version that emitted it. A low-level state machine, or a group of older nodes, needs the jar.
  * Until {@link #require} is called, and for events without fields, the JSON holds the bytes in base64.
  *
- * <p>Threading: the exporter's thread.
+ * <p>Threading: thread-safe, because a call that a sink has abandoned may still be running.
  */
 final class ApplicationEvents implements EventFormat, VersionCheck, AutoCloseable {
 
@@ -82,7 +82,7 @@ final class ApplicationEvents implements EventFormat, VersionCheck, AutoCloseabl
     }
 
     @Override
-    public void require(String name, int active) throws ExportException {
+    public synchronized void require(String name, int active) throws ExportException {
         application = name;
         version = active;
         close();
@@ -149,7 +149,7 @@ final class ApplicationEvents implements EventFormat, VersionCheck, AutoCloseabl
     }
 
     @Override
-    public List<JsonEvent> events(StreamResult result) throws SinkException {
+    public synchronized List<JsonEvent> events(StreamResult result) throws SinkException {
         if (result.events().isEmpty()) {
             return List.of();
         }
@@ -173,7 +173,7 @@ final class ApplicationEvents implements EventFormat, VersionCheck, AutoCloseabl
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         if (ofGroup != null) {
             ofGroup.close();
             ofGroup = null;

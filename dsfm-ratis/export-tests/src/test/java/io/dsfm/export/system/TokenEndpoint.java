@@ -39,8 +39,7 @@ final class TokenEndpoint implements AutoCloseable {
     volatile Mode mode = Mode.WORKING;
 
     private final RsaJsonWebKey key = RsaJwkGenerator.generateJwk(2048);
-    private final HttpServer server =
-            HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
     TokenEndpoint() throws IOException, JoseException {
         key.setKeyId("test");
