@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  *   <li>{@code -Ddsfm.cases=all} runs every case, and {@code -Ddsfm.cases=promote,remove/2} those that begin so. A whole
  *       case, as a failure prints it, runs alone. The default is a sample, and the cases that have found faults.
  *   <li>{@code -Ddsfm.seed=S} chooses the sample, and each case's release level and load.
+ *   <li>{@code -Ddsfm.fault=cut-both} leaves out the other faults.
  * </ul>
  */
 @Tag("slow")
@@ -33,6 +36,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class FaultEnumerationTest {
 
     private static final String CASES = System.getProperty("dsfm.cases", "");
+    private static final Fault FAULT = Optional.ofNullable(System.getProperty("dsfm.fault"))
+            .map(name -> Fault.valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_')))
+            .orElse(null);
     private static final long SEED = Long.getLong("dsfm.seed", 1);
     /** How many nodes run at a time. They mostly wait for timeouts, so several share a core. */
     private static final int NODES =
@@ -112,7 +118,7 @@ final class FaultEnumerationTest {
         List<Case> cases = new ArrayList<>();
         for (Point point : run.passed()) {
             Stream.of(Fault.values())
-                    .filter(fault -> fault.appliesTo(point))
+                    .filter(fault -> fault.appliesTo(point) && (FAULT == null || fault == FAULT))
                     .forEach(fault -> cases.add(run.test().with(point, fault, SEED)));
         }
         if (!CASES.isEmpty()) {

@@ -121,7 +121,10 @@ final class Trap implements Consumer<Message> {
                 links.pass(message);
                 links.reset(message.connection());
             }
-            case ISOLATE_SENDER -> stage.isolate(from, Cut.CLOSED);
+            case ISOLATE_SENDER -> {
+                stage.isolate(from, Cut.CLOSED);
+                links.pass(message); // held back: a connection that stays open loses nothing
+            }
             case KILL_SENDER, KILL_SENDER_UNFLUSHED -> {
                 links.pass(message);
                 stage.cluster.kill(from);
