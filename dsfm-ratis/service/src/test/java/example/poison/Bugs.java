@@ -1,5 +1,7 @@
 package example.poison;
 
+import com.google.protobuf.ListValue;
+import com.google.protobuf.Value;
 import io.dsfm.service.Context;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Migration;
@@ -17,10 +19,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /** A service whose request names what it does. It is outside DSFM's packages, which are not metered. */
 @Service(application = "bugs", proto = ProbeProto.class, name = "Probe", steps = 50_000_000, memoryBytes = 4 << 20)
@@ -50,11 +58,24 @@ public class Bugs {
         }
     }
 
-    /** Has the limits that users get. */
-    @Service(application = "bugs", proto = ProbeProto.class, name = "Probe")
-    public static final class WithDefaults extends Bugs {
-        public WithDefaults(State state) {
+    /** The migration rewrites every row, which takes many budgets of a call. */
+    @Service(
+            application = "bugs",
+            proto = ProbeProto.class,
+            name = "Probe",
+            version = 3,
+            steps = 1_000_000,
+            memoryBytes = 1 << 20)
+    public static final class Third extends Bugs {
+        public Third(State state) {
             super(state);
+        }
+
+        @Migration
+        public void migrate(int fromVersion) {
+            for (Row<Long, Note> row : notes.scan()) {
+                notes.put(row.key(), note(row.value().getText().toUpperCase(Locale.ROOT)));
+            }
         }
     }
 
@@ -62,6 +83,10 @@ public class Bugs {
 
     private static final class Expensive {
         static final long VALUE = count(100_000_000);
+    }
+
+    private static final class Broken {
+        static final long VALUE = Long.parseLong("x");
     }
 
     final Table<Long, Note> notes;
@@ -79,6 +104,9 @@ public class Bugs {
                     Duration.ZERO,
                     Alarm.newBuilder().setText(request.getText().substring(6)).build());
             return request;
+        }
+        if (request.getText().startsWith("log ")) {
+            return note("" + log(context.log(), Long.parseLong(request.getText().substring(4))));
         }
         return note(id + " " + context.random().nextInt() + " " + act(request.getText()));
     }
@@ -102,6 +130,9 @@ public class Bugs {
             case "initialize" -> Expensive.VALUE;
             case "fill" -> fill(number);
             case "sum" -> notes.scan().stream().mapToLong(Row::key).sum();
+            case "fill-large" -> fillLarge(number);
+            case "top" -> top();
+            case "probe" -> probe() + count(number);
             case "mixed" -> mixed(number);
             default -> misbehave(words[0]);
         };
@@ -116,6 +147,8 @@ public class Bugs {
         String joined = "x";
         BigInteger big = BigInteger.TEN;
         Link link = null;
+        Set<Integer> set = new HashSet<>(numbers);
+        ListValue values = ListValue.getDefaultInstance();
         for (long i = 1; ; i++) {
             switch (bug) {
                 case "empty-loop" -> spin();
@@ -151,6 +184,15 @@ public class Bugs {
                 case "entries" -> map.put(i, i);
                 case "links" -> link = new Link(i, link);
                 case "rows" -> kept.add(notes.get(0L));
+                case "pages" -> kept.addAll(notes.scan().limit(100).stream().toList());
+                case "fields" -> kept.add(notes.get(1L).getText());
+                case "wrapped-rows" -> kept.add(new Link(i, notes.get(1L)));
+                case "inserts" -> kept.add(0, i);
+                case "maximum" -> Collections.max(set);
+                case "rebuilds" ->
+                    values = values.toBuilder()
+                            .addValues(Value.getDefaultInstance())
+                            .build();
                 case "appends" -> text.append("more");
                 case "doubles-text" -> joined += joined;
                 case "doubles-builder" -> text.append(text);
@@ -233,6 +275,42 @@ public class Bugs {
             notes.put(key, note("row"));
         }
         return notes.size();
+    }
+
+    private long fillLarge(long rows) {
+        long first = notes.size();
+        for (long key = first; key < first + rows; key++) {
+            notes.put(key, note("x".repeat(2_000)));
+        }
+        return notes.size();
+    }
+
+    private long top() {
+        Queue<Row<Long, Note>> top = new PriorityQueue<>(Comparator.comparing(Row::key));
+        for (Row<Long, Note> row : notes.scan()) {
+            top.add(row);
+            if (top.size() > 10) {
+                top.poll();
+            }
+        }
+        return top.element().key();
+    }
+
+    private static long log(Logger log, long lines) {
+        for (long i = 0; i < lines; i++) {
+            if (log.isWarnEnabled()) {
+                log.debug("{}", count(100));
+            }
+        }
+        return lines;
+    }
+
+    private static long probe() {
+        try {
+            return Broken.VALUE;
+        } catch (LinkageError e) {
+            return 0;
+        }
     }
 
     /** Ordinary code, with callbacks from the JDK. */

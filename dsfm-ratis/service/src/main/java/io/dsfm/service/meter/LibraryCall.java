@@ -14,10 +14,18 @@ import org.objectweb.asm.tree.MethodInsnNode;
  */
 enum LibraryCall {
     ORDINARY,
-    /** Adds a primitive value to a collection or a buffer. */
+    /** Adds a primitive value to a collection. */
     GROWS,
+    /** Adds a primitive value to a buffer. */
+    APPENDS,
     /** Adds its last argument to a collection. */
     STORES,
+    /** Adds an element to a list at an index. */
+    INSERTS,
+    /** Removes an element from a list at an index. */
+    DELETES,
+    /** Copies as many elements as its last argument says. */
+    MOVES,
     /** Copies the content of its last argument. */
     COPIES,
     /** Allocates as many bytes as its last argument says. */
@@ -27,9 +35,15 @@ enum LibraryCall {
     VISITS_LAST,
     /** Has two operands, and visits each element of the first. */
     VISITS_FIRST,
+    /** Like {@link #VISITS_FIRST}, unless the operand is a set or a map. */
+    SEARCHES,
     /** Parses a pattern, or takes microseconds for another reason. */
     SLOW,
     PRINTS,
+    /** Asks whether a log level is enabled. */
+    GUARDS_LOG,
+    /** Any other call of a logger. Whether it calls back, as for {@code toString}, depends on the node. */
+    LOGS,
     SLEEPS;
 
     private static final Pattern CONTAINER =
@@ -49,7 +63,9 @@ enum LibraryCall {
                     + "|sort|reverse|shuffle|fill|max|min|frequency|stream|(deepH|h)ashCode|digest|update");
     private static final Set<String> SLOW_NAMES =
             Set.of("format", "formatted", "matches", "find", "replaceAll", "compile", "parse", "getInstance", "sorted");
-    private static final Set<String> LEVELS = Set.of("info", "warn", "error");
+    private static final Pattern LOGGER =
+            Pattern.compile("(org/slf4j|org/apache/(commons/)?logging|java/util/logging)/.*|java/lang/System.Logger");
+    private static final Set<String> LEVELS = Set.of("info", "warn", "warning", "error", "severe", "log");
 
     static LibraryCall of(MethodInsnNode call) {
         String owner = call.owner;
@@ -60,15 +76,27 @@ enum LibraryCall {
         boolean isJdk = owner.startsWith("java/");
         if (name.equals("sleep") && isJdk) {
             return owner.equals("java/lang/Thread") && last == Type.LONG ? SLEEPS : PRINTS;
-        } else if (owner.equals("java/io/PrintStream") || owner.equals("org/slf4j/Logger") && LEVELS.contains(name)) {
+        } else if (LOGGER.matcher(owner).matches()) {
+            return name.matches("is.*Enabled.*|isLoggable") && call.desc.endsWith("Z") ? GUARDS_LOG : LOGS;
+        } else if (owner.equals("java/io/PrintStream")) {
             return PRINTS;
+        } else if (name.equals("toBuilder") && arguments.length == 0 && call.getOpcode() != Opcodes.INVOKESTATIC) {
+            return VISITS_LAST;
+        } else if (isJdk && name.equals("arraycopy") && last == Type.INT) {
+            return MOVES;
+        } else if (owner.matches("java/util/.*List")
+                && call.getOpcode() != Opcodes.INVOKESTATIC
+                && (name + call.desc).matches("(add\\(IL[^;]*;\\)V|remove\\(I\\).*)")) {
+            return name.equals("add") ? INSERTS : DELETES;
         } else if (isJdk && last == Type.INT && RESERVES.contains(name) && isSized(owner, name, arguments.length)) {
             return owner.startsWith("java/util/") && !call.desc.endsWith("[B") ? RESERVES_ELEMENTS : RESERVES_BYTES;
         } else if (last != Type.VOID
                 && CONTAINER.matcher(owner).matches()
                 && ADDS.matcher(name).matches()) {
-            boolean copies = BUFFER.matcher(owner).matches() || name.contains("All") || name.equals("<init>");
-            return !isLastObject ? GROWS : copies ? COPIES : STORES;
+            if (BUFFER.matcher(owner).matches()) {
+                return isLastObject ? COPIES : APPENDS;
+            }
+            return !isLastObject ? GROWS : name.contains("All") || name.equals("<init>") ? COPIES : STORES;
         } else if (isJdk && VISITS.matcher(name).matches()) {
             return ofVisit(call, arguments);
         }
@@ -80,13 +108,17 @@ enum LibraryCall {
         if (call.getOpcode() != Opcodes.INVOKESTATIC && !call.owner.startsWith("java/security/")) {
             operands.add(0, Type.getObjectType(call.owner));
         }
-        boolean isByIndex = call.desc.startsWith("(I)") && call.name.equals("remove");
-        if (operands.isEmpty() || operands.get(0).getSort() < Type.ARRAY || isByIndex) {
+        if (operands.isEmpty()
+                || operands.get(0).getSort() < Type.ARRAY
+                || call.desc.startsWith("()") && call.name.equals("remove")) {
             return ORDINARY;
         } else if (operands.size() == 1) {
             return VISITS_LAST;
         }
-        return operands.size() == 2 && operands.get(1).getSize() == 1 ? VISITS_FIRST : SLOW;
+        if (operands.size() > 2 || operands.get(1).getSize() == 2) {
+            return SLOW;
+        }
+        return call.name.matches("contains(All)?|remove(All)?") ? SEARCHES : VISITS_FIRST;
     }
 
     /** The argument of another constructor may be a seed, a year or a value. */
@@ -97,7 +129,7 @@ enum LibraryCall {
 
     /** How many times a call copies or visits its value. */
     static int factorOf(MethodInsnNode call) {
-        return call.name.equals("sort")
+        return call.name.equals("sort") || call.name.equals("toBuilder")
                 ? Costs.SORT_PASSES
                 : BUFFER.matcher(call.owner).matches() ? Costs.BUFFER_FACTOR : 1;
     }
@@ -110,8 +142,18 @@ enum LibraryCall {
                 && (CREATES.contains(call.name) || CREATOR.matcher(call.owner).matches());
     }
 
+    /** Whether the result is an element that a collection no longer keeps. */
+    static boolean removesResult(MethodInsnNode call) {
+        return call.owner.startsWith("java/util/")
+                && call.desc.endsWith(")Ljava/lang/Object;")
+                && call.name.matches("put|putIfAbsent|pop|(poll|remove)(First|Last)?");
+    }
+
     /** The steps of the call itself, whatever its arguments are. */
     static int stepsOf(MethodInsnNode call) {
+        if (LEVELS.contains(call.name) && LOGGER.matcher(call.owner).matches()) {
+            return Costs.LOG_STEPS;
+        }
         boolean isArithmetic = ARITHMETIC.matcher(call.owner).matches() && !call.desc.contains(";");
         return isArithmetic ? Costs.ARITHMETIC_CALL_STEPS : Costs.CALL_STEPS;
     }

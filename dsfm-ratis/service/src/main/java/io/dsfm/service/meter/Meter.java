@@ -1,5 +1,7 @@
 package io.dsfm.service.meter;
 
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,7 @@ public final class Meter {
     private final int depthMax;
     private long stepsLeft;
     private long bytesLeft;
+    private long freeOperations;
     private int depth;
     private @Nullable Overrun overrun;
     private boolean isTooDeep;
@@ -30,6 +33,7 @@ public final class Meter {
         this.depthMax = depthMax;
         this.stepsLeft = budget.steps();
         this.bytesLeft = budget.bytes();
+        this.freeOperations = budget.freeOperations();
     }
 
     /** Returns the meter of this thread's call. */
@@ -37,7 +41,7 @@ public final class Meter {
         return CURRENT.get();
     }
 
-    /** Stops counting, for a class initializer: on another node, another call may be the first to need the class. */
+    /** Stops counting, for code that runs on only some nodes: a class initializer, or a logger. */
     public static @Nullable Meter suspend() {
         Meter meter = CURRENT.get();
         CURRENT.set(null);
@@ -77,6 +81,7 @@ public final class Meter {
     /** A method catches an exception. Never throws, because the handler of a synchronized block covers itself. */
     public static void onCaught(@Nullable Meter meter, int callerDepth) {
         if (meter != null) {
+            CURRENT.set(meter); // the exception may come from code for which it was suspended
             meter.depth = callerDepth + 1;
             meter.stepsLeft -= Costs.EXCEPTION_STEPS;
         }
@@ -117,33 +122,65 @@ public final class Meter {
                 Budget.times(Math.max(rows, 0), Costs.HEADER_BYTES + (long) Math.max(columns, 0) * elementBytes));
     }
 
-    /** A collection is about to keep this value. Any value but a message was counted when it was created. */
+    /** A collection is about to keep this value. */
     public static void onStored(@Nullable Object value, @Nullable Meter meter) {
         if (meter != null) {
-            allocate(meter, Costs.ELEMENT_BYTES + Costs.bytesOfMessage(value));
+            allocate(meter, Costs.ELEMENT_BYTES + Sizes.kept(value));
+        }
+    }
+
+    /** A collection has returned the value that it has removed or replaced, if any. */
+    public static void onRemoved(@Nullable Object value, @Nullable Meter meter) {
+        if (meter != null && value != null) {
+            meter.refund(0, Costs.ELEMENT_BYTES + Sizes.kept(value));
         }
     }
 
     /** A library is about to copy this value, and to need {@code factor} times its size. */
     public static void onCopied(@Nullable Object value, @Nullable Meter meter, int factor) {
         if (meter != null) {
-            allocate(meter, Costs.ELEMENT_BYTES + Costs.bytesOf(value) * factor);
+            allocate(meter, 1 + Sizes.withElements(value) * factor);
         }
     }
 
-    /** A library has created this value. */
+    /** A library has created this value. Multiplying large numbers takes more than linear time. */
     public static void onCreated(@Nullable Object value, @Nullable Meter meter) {
         if (meter != null) {
-            step(meter, Costs.stepsToCompute(value));
-            allocate(meter, Costs.HEADER_BYTES + Costs.bytesOf(value));
+            long bytes = Sizes.withElements(value);
+            step(meter, value instanceof Number ? 2 * bytes * (long) Math.sqrt((double) bytes) : 0);
+            allocate(meter, Costs.HEADER_BYTES + bytes);
         }
     }
 
-    /** A library is about to search or sort this value, in {@code factor} passes. */
+    /** A library is about to go through this value, in {@code factor} passes. */
     public static void onVisited(@Nullable Object value, @Nullable Meter meter, int factor) {
         if (meter != null) {
-            step(meter, Costs.stepsToVisit(value) * factor);
+            step(meter, Sizes.own(value) * factor);
         }
+    }
+
+    /** A library is about to look for an element in this value. */
+    public static void onSearched(@Nullable Object value, @Nullable Meter meter) {
+        if (!(value instanceof Set || value instanceof Map)) {
+            onVisited(value, meter, 1);
+        }
+    }
+
+    /** A list is about to move its elements from this index on. */
+    public static void onShifted(@Nullable Object list, int index, @Nullable Meter meter) {
+        if (meter != null) {
+            step(meter, Math.max(0, Sizes.own(list) / Costs.REFERENCE_BYTES - index) / 2);
+        }
+    }
+
+    /** Elements are about to be copied between arrays. */
+    public static void onMoved(int elements, @Nullable Meter meter) {
+        step(meter, Math.max(0, elements) / 2);
+    }
+
+    /** Makes a call run its logging code whatever the log level is, and also in a replay, where nothing is logged. */
+    public static boolean isLogged(boolean isEnabled, @Nullable Meter meter) {
+        return isEnabled || meter != null;
     }
 
     /** The thread is about to sleep. */
@@ -151,18 +188,32 @@ public final class Meter {
         step(meter, Budget.times(Math.max(millis, 0), Costs.MILLISECOND_STEPS));
     }
 
-    /** Counts a lookup in a table, or one row of a scan. */
+    /** Counts a lookup in a table, or one row of a scan. The row counts as memory once a collection keeps it. */
     public static void onRead(boolean isScan, int bytes) {
-        Meter meter = current();
-        step(meter, (isScan ? Costs.SCAN_STEPS : Costs.READ_STEPS) + (long) bytes * Costs.PARSE_STEPS);
-        allocate(meter, Math.max(0, bytes - Costs.SMALL_ROW_BYTES));
+        onTable(current(), isScan ? Costs.SCAN_STEPS : Costs.READ_STEPS, bytes, 0);
     }
 
     /** Counts a write to a table, which stays in memory until it can no longer be undone. */
     public static void onWrite(int bytes) {
-        Meter meter = current();
-        step(meter, Costs.WRITE_STEPS + (long) bytes * Costs.PARSE_STEPS);
-        allocate(meter, Costs.WRITE_BYTES + (long) bytes);
+        onTable(current(), Costs.WRITE_STEPS, bytes, Costs.WRITE_BYTES + (long) bytes);
+    }
+
+    private static void onTable(@Nullable Meter meter, int steps, int rowBytes, long allocatedBytes) {
+        if (meter != null && meter.freeOperations > 0) {
+            meter.freeOperations--;
+            meter.refund(
+                    Costs.MIGRATION_STEPS + (long) rowBytes * Costs.PARSE_STEPS, Costs.MIGRATION_BYTES + 2L * rowBytes);
+        } else {
+            step(meter, steps + (long) rowBytes * Costs.PARSE_STEPS);
+            allocate(meter, allocatedBytes);
+        }
+    }
+
+    private void refund(long steps, long bytes) {
+        if (overrun == null) {
+            stepsLeft = Math.min(stepsLeft + steps, budget.steps());
+            bytesLeft = Math.min(bytesLeft + bytes, budget.bytes());
+        }
     }
 
     @Nullable

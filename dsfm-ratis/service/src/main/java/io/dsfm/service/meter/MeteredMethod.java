@@ -194,7 +194,14 @@ final class MeteredMethod {
         InsnNode copy = new InsnNode(Opcodes.DUP);
         LdcInsnNode factor = new LdcInsnNode(LibraryCall.factorOf(call));
         InsnList before = switch (kind) {
-            case ORDINARY -> new InsnList();
+            case ORDINARY, GUARDS_LOG -> new InsnList();
+            case LOGS -> list(invoke("suspend", "()" + M), new InsnNode(Opcodes.POP));
+            case APPENDS -> allocation(Costs.DIGITS_BYTES);
+            case INSERTS -> insertion();
+            case DELETES -> call("onShifted", OBJECT + "I" + M, new InsnNode(Opcodes.DUP2), meter());
+            case MOVES -> call("onMoved", "I" + M, copy, meter());
+            case SEARCHES ->
+                call("onSearched", OBJECT + M, new InsnNode(Opcodes.DUP2), new InsnNode(Opcodes.POP), meter());
             case GROWS -> allocation(Costs.ELEMENT_BYTES);
             case STORES -> call("onStored", OBJECT + M, copy, meter());
             case COPIES -> call("onCopied", OBJECT + M + "I", copy, meter(), factor);
@@ -214,9 +221,25 @@ final class MeteredMethod {
             case SLEEPS -> call("onSleep", "J" + M, new InsnNode(Opcodes.DUP2), meter());
         };
         code.insertBefore(call, before);
-        if (LibraryCall.createsResult(call)) {
+        if (kind == LibraryCall.LOGS) {
+            code.insert(call, call("resume", M, meter()));
+        } else if (kind == LibraryCall.GUARDS_LOG) {
+            code.insert(call, list(meter(), invoke("isLogged", "(Z" + M + ")Z")));
+        } else if (LibraryCall.createsResult(call)) {
             code.insert(call, created());
+        } else if (LibraryCall.removesResult(call)) {
+            code.insert(call, call("onRemoved", OBJECT + M, new InsnNode(Opcodes.DUP), meter()));
         }
+    }
+
+    /** The stack holds a list, an index and an element. The element waits in a spare variable. */
+    private InsnList insertion() {
+        int spareSlot = stepsSlot + 1;
+        InsnList steps = call("onStored", OBJECT + M, new InsnNode(Opcodes.DUP), meter());
+        steps.add(new VarInsnNode(Opcodes.ASTORE, spareSlot));
+        steps.add(call("onShifted", OBJECT + "I" + M, new InsnNode(Opcodes.DUP2), meter()));
+        steps.add(new VarInsnNode(Opcodes.ALOAD, spareSlot));
+        return steps;
     }
 
     private InsnList steps(long steps) {

@@ -99,6 +99,8 @@ final class Dispatcher {
         Handler handler = timer.handler();
         context.onInput(input);
         rows.begin();
+        boolean hasFullBudget =
+                overruns.isFull(overruns.ofInput(handler.name(), timer.message(), input.timestampNanos()));
         try {
             callForInput(handler, Canonical.parseStored(handler.request(), timer.message()), timer.message(), input);
             effects.requireRoomFor(0);
@@ -109,6 +111,10 @@ final class Dispatcher {
             }
         } catch (Throwable thrown) {
             fail(thrown, outputs);
+            if (thrown instanceof Overrun && !hasFullBudget) { // it may be sound, and has no caller who would retry
+                system.restoreTimer(timerId, timer);
+                effects.schedule(timerId, input.timestampNanos() + Overruns.PERIOD.toNanos());
+            }
         }
         rows.commit();
         effects.publish(outputs);

@@ -67,6 +67,10 @@ final class Overruns {
         return ofQueries.isEmpty() ? full : budget(recent(ofQueries.get(method), System.nanoTime()), request);
     }
 
+    boolean isFull(Budget budget) {
+        return budget.equals(full);
+    }
+
     /** Records an overrun in the current transaction, whose other writes have been undone. */
     void onInput(String method, byte[] request, long logNanos) {
         Last last = stored(method, logNanos);

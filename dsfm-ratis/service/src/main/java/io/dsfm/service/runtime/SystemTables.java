@@ -8,6 +8,7 @@ import io.dsfm.service.meter.Meter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,11 @@ final class SystemTables {
         Meter.onWrite(message.length);
         rows.put(table, Keys.LONG.encode(id), message);
         return id;
+    }
+
+    /** Stores a timer again, under the id that it had. */
+    void restoreTimer(long id, Timer timer) {
+        rows.put(Objects.requireNonNull(timers.get(timer.handler().name())), Keys.LONG.encode(id), timer.message());
     }
 
     /** Deletes a timer, and returns it if it was pending. */

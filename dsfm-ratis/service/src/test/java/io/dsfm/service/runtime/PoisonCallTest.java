@@ -61,6 +61,9 @@ final class PoisonCallTest {
             throws,                runs too long
             catches,               runs too long
             swallows,              runs too long
+            inserts,               runs too long
+            maximum,               runs too long
+            rebuilds,              runs too long
             squares,               runs too long
             recursion,             recurses too deeply
             recursion-with-writes, runs too long
@@ -93,6 +96,53 @@ final class PoisonCallTest {
         assertThat(failed.events).isEmpty();
         assertThat(text(driver.query("Read", note("sum")))).isEqualTo("0 count 1");
         assertThat(text(run("count 3").reply())).as("the id was not used up").startsWith("2 ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pages", "fields", "wrapped-rows"})
+    void rowsCountAsMemoryOnceTheyAreKept(String bug) {
+        run("fill-large 100");
+
+        assertThat(run(bug).failure).hasMessageContaining("allocates too much memory");
+    }
+
+    @Test
+    void aScanAndAMigrationMayGoThroughMoreDataThanACallCanKeep() throws IOException {
+        for (int i = 0; i < 6; i++) {
+            assertThat(run("fill-large 500").failure).isNull();
+        }
+        Driver third = new Driver(MeteredJar.open(Bugs.Third.class, directory).create());
+
+        assertThat(text(driver.query("Read", note("top")))).startsWith("2991 ");
+        third.restore(1, driver.snapshot());
+
+        assertThat(text(third.query("Read", note("count 0")))).isEqualTo("0 FILL-LARGE 500");
+    }
+
+    @Test
+    void aReplayHasTheSameLimitAlthoughItsLoggerIsSilent() {
+        long largest = largest(bugs, "log");
+        driver.isReplay = true;
+
+        assertThat(largest).isLessThan(100_000);
+        assertThat(run("log " + (largest - 1)).failure).isNull();
+        assertThat(run("log " + (largest + 2)).failure).isNotNull();
+    }
+
+    @Test
+    void aTimerThatExceedsAReducedBudgetFiresAgainWithAFullOne() {
+        run("timer empty-loop 1");
+        run("timer empty-loop 2");
+        run("timer " + HEAVY);
+        assertThat(driver.fire(1).timers).isEmpty();
+        assertThat(driver.fire(2).timers).isEmpty();
+
+        driver.nowNanos += 1;
+        long laterNanos = driver.nowNanos + Overruns.PERIOD.toNanos();
+        assertThat(driver.fire(3).timers).containsExactly("schedule 3 at " + laterNanos);
+        driver.nowNanos = laterNanos;
+
+        assertThat(driver.fire(3).failure).isNull();
     }
 
     @Test
@@ -146,7 +196,9 @@ final class PoisonCallTest {
     @Test
     void aClassInitializerIsNotCounted() {
         assertThat(run("initialize").failure).isNull();
-        assertThat(run("empty-loop").failure).isNotNull();
+        assertThat(run("probe 100000000").failure)
+                .as("counting resumes after one has failed")
+                .isNotNull();
     }
 
     /** A change of the costs would alter which calls fail when a log is replayed. */
