@@ -1,19 +1,24 @@
 package io.dsfm.ratis.node;
 
 import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.ByteString;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.gateway.Denials;
 import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.proto.VersionSchema;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.ratis.tls.NodeTls;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeApiHost implements ApiHost {
 
+    private static final long KEY_LOOKUP_SECONDS = 5;
+
     private final NodeParts parts;
     private final InstalledBuilds builds;
     private final Denials denials;
     private final @Nullable ClientTls clientTls;
     private final Map<Integer, byte[]> schemas = new ConcurrentHashMap<>();
+    private final Map<ByteString, byte[]> earlierSchemas = new ConcurrentHashMap<>();
 
     NodeApiHost(NodeParts parts, InstalledBuilds builds, Denials denials) throws ConfigException {
         this.parts = parts;
@@ -65,6 +73,37 @@ final class NodeApiHost implements ApiHost {
     @Override
     public boolean isSchemaInDoubt() {
         return !parts.versions.missing().isEmpty() || builds.hasSeveralVersions() && !isReady();
+    }
+
+    @Override
+    public byte @Nullable [] earlierSchemaAt(long index) {
+        int active = parts.versions.version();
+        int version = parts.archive.spans().at(index);
+        if (version == active || version == VersionSpans.UNKNOWN) {
+            return null;
+        }
+        VersionSchema schema = parts.archive.schemaOf(version, active);
+        return schema == null ? null : earlierSchemas.computeIfAbsent(schema.getSchema(), ByteString::toByteArray);
+    }
+
+    @Override
+    public CompletableFuture<Long> indexOfKey(String caller, String key) {
+        if (!isSchemaInDoubt() && !parts.archive.spans().hasOtherThan(parts.versions.version())) {
+            return CompletableFuture.completedFuture(0L);
+        }
+        // A node that has executed an activation has all keys from before it, so it need not ask the leader.
+        RequestKey hashed = RequestKey.of(caller, key);
+        return parts.execution
+                .mostAdvanced()
+                .execute(replica -> replica.indexOf(hashed))
+                .orTimeout(KEY_LOOKUP_SECONDS, TimeUnit.SECONDS)
+                .thenApplyAsync(
+                        index -> { // off the instance's thread
+                            if (index == 0 && !isReady()) {
+                                throw new IllegalStateException("the node has not caught up");
+                            }
+                            return index;
+                        });
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -158,14 +159,19 @@ final class VersionArchive {
         VersionHistory.Builder history = spans.describe().setActiveVersion(active);
         if (request.hasSchemaOf()) {
             int version = request.getSchemaOf() == 0 ? active : request.getSchemaOf();
-            // A shadow's jar may have been rebuilt since its version last ran.
-            boolean isInUse = version == active || spans.executed().contains(version);
-            VersionSchema schema = (isInUse && installed.containsKey(version) ? installed : recorded).get(version);
+            VersionSchema schema = schemaOf(version, active);
             if (schema != null) {
                 history.addSchemas(schema.toBuilder().clearFingerprint());
             }
         }
         return history.build();
+    }
+
+    @Nullable
+    VersionSchema schemaOf(int version, int active) {
+        // A shadow's jar may have been rebuilt since its version last ran.
+        boolean isInUse = version == active || spans.executed().contains(version);
+        return (isInUse && installed.containsKey(version) ? installed : recorded).get(version);
     }
 
     /** Writes the file if anything is new. A changed jar is recorded only once there is a newer snapshot. */

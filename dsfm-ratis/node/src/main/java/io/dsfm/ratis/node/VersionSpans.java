@@ -106,6 +106,17 @@ final class VersionSpans {
         return Set.copyOf(spans.tailMap(first == null ? 0 : first).values());
     }
 
+    /** The version that executed an entry, or {@link #UNKNOWN}. */
+    synchronized int at(long index) {
+        Map.Entry<Long, Integer> span = spans.floorEntry(index);
+        return span == null || index > throughIndex ? UNKNOWN : span.getValue();
+    }
+
+    /** Whether a version other than this one is known to have executed entries. */
+    synchronized boolean hasOtherThan(int version) {
+        return spans.values().stream().anyMatch(each -> each != version && each != UNKNOWN);
+    }
+
     synchronized VersionHistory.Builder describe() {
         VersionHistory.Builder history = VersionHistory.newBuilder().setThroughIndex(Math.max(0, throughIndex));
         spans.forEach((index, version) ->
