@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -48,6 +49,7 @@ final class Database {
     private final ScratchDirectory directory;
     private final WriteOptions writeOptions;
     private final RocksDB rocks;
+    private final CompactionMonitor monitor;
 
     private Database(ScratchDirectory directory, long cacheBytes) throws RocksDBException {
         this.directory = directory;
@@ -58,6 +60,7 @@ final class Database {
             closeNatives();
             throw e;
         }
+        monitor = CompactionMonitor.start(rocks, directory.path());
     }
 
     /** Opens an empty database, with one reference. The database owns the directory unless this throws. */
@@ -66,7 +69,7 @@ final class Database {
         try {
             return new Database(directory, cacheBytes);
         } catch (RocksDBException e) {
-            throw failure(directory, e);
+            throw failure(directory, e.getMessage(), e);
         }
     }
 
@@ -125,13 +128,21 @@ final class Database {
         return writeOptions;
     }
 
-    IOError failure(RocksDBException cause) {
-        return new IOError(failure(directory, cause));
+    /** Throws if a flush or compaction has failed. Reads still work then. */
+    void requireWritable() {
+        String reason = monitor.failure();
+        if (reason != null) {
+            throw new IOError(failure(directory, reason, null));
+        }
     }
 
-    private static IOException failure(ScratchDirectory directory, RocksDBException cause) {
-        return new IOException(
-                "the disk engine failed: directory=" + directory.path() + ", " + cause.getMessage(), cause);
+    IOError failure(RocksDBException cause) {
+        String reason = monitor.failure(); // a write that the monitor has aborted reports only a shutdown
+        return new IOError(failure(directory, reason == null ? cause.getMessage() : reason, cause));
+    }
+
+    private static IOException failure(ScratchDirectory directory, String reason, @Nullable RocksDBException cause) {
+        return new IOException("the disk engine failed: directory=" + directory.path() + ", " + reason, cause);
     }
 
     void retain() {
@@ -140,6 +151,7 @@ final class Database {
 
     void release() {
         if (references.decrementAndGet() == 0) {
+            monitor.close();
             closeNatives();
             directory.close();
         }

@@ -37,6 +37,7 @@ final class DiskTable {
 
     byte @Nullable [] put(Database database, ReadOptions options, byte[] key, byte @Nullable [] value)
             throws RocksDBException {
+        database.requireWritable();
         byte[] stored = stored(number, key);
         byte[] previous = database.rocks().get(options, stored);
         if (value != null) {
