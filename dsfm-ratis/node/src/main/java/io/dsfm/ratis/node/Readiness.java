@@ -157,7 +157,7 @@ final class Readiness implements Runnable {
         }
         if (log.isLeader()
                 && System.nanoTime() - releasingNanos > catchUp.tolerance().toNanos()) {
-            return new Verdict(false, "inputs are pending but no results are released: quorum may be lost");
+            return new Verdict(false, "inputs are pending but no results are released: " + leaderProblem());
         }
         String role = log.isLeader() ? "leader" : leader == null ? "follower" : "follower of " + leader;
         role += api == null ? "" : "; API port at " + api.address();
@@ -201,15 +201,33 @@ final class Readiness implements Runnable {
             return "no leader";
         }
         if (log.isLeader()) {
-            return log.isLeaderReady()
-                    ? "the leader has no quorum, or is behind in storing or executing its log"
-                    : "the new leader is still applying its log";
+            return log.isLeaderReady() ? leaderProblem() : "the new leader is still applying its log";
         }
         long results = behind;
         return results > 0 ? results + " results behind the leader" : "not caught up with the log of leader " + leader;
     }
 
+    /** Names the step at which a leader's inputs are held up. */
+    private String leaderProblem() {
+        if (!catchUp.hasQuorum()) {
+            return "the leader has no quorum";
+        }
+        long committed =
+                Math.min(execution.feed().committed().index(), execution.feed().lastIndex());
+        if (execution.executedOfLog() < committed) {
+            Instance instance = execution.mostAdvanced();
+            return "execution is slow or stalled: instance=" + instance + ", lastSequence="
+                    + instance.progress().sequence();
+        }
+        if (log.lastFlushedEntry().index() < log.lastEntry().index()) {
+            return "the leader is behind in storing its log: directory=" + directory;
+        }
+        return "the leader is waiting for followers to store its log, or for instances to agree";
+    }
+
     private static String describe(Instance instance) {
-        return instance.provider().variant() + " is " + instance.state().name().toLowerCase(Locale.ROOT);
+        String fault = instance.storageFault();
+        return instance.provider().variant() + " is " + instance.state().name().toLowerCase(Locale.ROOT)
+                + (fault == null ? "" : " (" + fault + ")");
     }
 }

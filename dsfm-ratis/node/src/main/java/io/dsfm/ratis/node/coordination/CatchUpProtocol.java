@@ -55,6 +55,11 @@ public final class CatchUpProtocol {
         return isSilent && !sender.self().equals(leader) ? null : leader;
     }
 
+    /** For a leader, whether a quorum has acknowledged it within half the tolerance, and so before it became unready. */
+    public boolean hasQuorum() {
+        return lease.ageNanos(System.nanoTime()) <= tolerance.toNanos() / 2;
+    }
+
     /** See {@link CatchUpTracker#isCaughtUp}. */
     public boolean isCaughtUp() {
         synchronized (tracker) {

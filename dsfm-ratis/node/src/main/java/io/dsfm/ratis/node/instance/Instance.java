@@ -21,6 +21,7 @@ import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.ratis.thread.TaskQueue;
 import io.dsfm.ratis.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOError;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
@@ -87,6 +88,7 @@ public final class Instance implements Runnable {
     private volatile boolean isBusyWithTask;
     private volatile boolean isAwaitingStandby;
     private volatile int missingVersion;
+    private volatile @Nullable String storageFault;
 
     /** Limits how far an instance may run ahead of the node's other instances. */
     public interface LeadLimit {
@@ -305,6 +307,11 @@ public final class Instance implements Runnable {
         return missingVersion;
     }
 
+    /** Returns the I/O error that has stopped the instance, or null. Other exceptions may hold the application's data. */
+    public @Nullable String storageFault() {
+        return storageFault;
+    }
+
     private boolean doNext() throws IOException {
         if (quarantine.isStopped(replica.lastIndex())) {
             return quarantine.canRebuild() && startRebuild();
@@ -365,6 +372,9 @@ public final class Instance implements Runnable {
                     this,
                     e.getMessage(),
                     e);
+            storageFault = e.getCause() instanceof IOError io && io.getCause() != null
+                    ? io.getCause().getMessage()
+                    : null;
             store.abandon("its state machine threw an exception");
             fail(QuarantineReason.THREW, batch.index());
             return;
@@ -440,6 +450,7 @@ public final class Instance implements Runnable {
             return false;
         }
         replica = restored;
+        storageFault = null;
         quarantine.onRebuilding();
         feed.restartReader(ordinal);
         publish();
