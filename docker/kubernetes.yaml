@@ -99,6 +99,9 @@ spec:
           command: [bash, -c]
           args:
             - |
+              # Kubernetes updates a ConfigMap's files under running pods. Each pod works with a copy, so that an upgrade
+              # reaches neither its probes nor a restarted container.
+              if [ ! -e /etc/dsfm/.copied ]; then cp -L /etc/dsfm-latest/* /etc/dsfm && touch /etc/dsfm/.copied || exit; fi
               # Only a pod that is joining the group has a file of its own.
               own=/etc/dsfm/$DSFM_NODE.join.yaml
               if [ -e "$own" ]; then exec dsfm node --join --config "$own" "$@"; fi
@@ -146,9 +149,14 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/dsfm}
-            - {name: config, mountPath: /etc/dsfm, readOnly: true}
+            # The disk engine's default directory
+            - {name: data, mountPath: /var/tmp, subPath: tables}
+            - {name: config, mountPath: /etc/dsfm-latest, readOnly: true}
+            - {name: pod-config, mountPath: /etc/dsfm}
             - {name: tmp, mountPath: /tmp}
       volumes:
+        - name: pod-config
+          emptyDir: {}
         - name: config
           configMap: {name: dsfm}
         - name: tmp

@@ -48,7 +48,8 @@ env: []
 resources:
   requests: {cpu: '1', memory: 1536Mi}
   limits: {memory: 1536Mi}
-# Kubernetes does not let you change these after the installation.
+# Each node's volume, for its data directory and the disk engine's tables. Kubernetes does not let you change these after
+# the installation.
 storage:
   size: 10Gi
   # Default: the cluster's default class.

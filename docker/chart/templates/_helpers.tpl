@@ -91,7 +91,6 @@ imagePullPolicy: {{ . }}
 {{- end }}
 
 {{- define "dsfm.mounts" -}}
-- {name: config, mountPath: /etc/dsfm, readOnly: true}
 - {name: tmp, mountPath: /tmp}
 {{- if .Values.tls.secret }}
 - {name: tls, mountPath: /etc/dsfm-tls, readOnly: true}

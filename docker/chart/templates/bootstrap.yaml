@@ -25,6 +25,8 @@ spec:
             requests: {cpu: 100m, memory: 256Mi}
             limits: {memory: 512Mi}
           {{- include "dsfm.containerSecurity" . | nindent 10 }}
-          volumeMounts: {{- include "dsfm.mounts" . | nindent 12 }}
+          volumeMounts:
+            - {name: config, mountPath: /etc/dsfm, readOnly: true}
+            {{- include "dsfm.mounts" . | nindent 12 }}
       volumes: {{- include "dsfm.volumes" . | nindent 8 }}
 {{- end }}

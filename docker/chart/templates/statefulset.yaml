@@ -53,6 +53,9 @@ spec:
           command: [bash, -c]
           args:
             - |
+              # Kubernetes updates a ConfigMap's files under running pods. Each pod works with a copy, so that an upgrade
+              # reaches neither its probes nor a restarted container.
+              if [ ! -e /etc/dsfm/.copied ]; then cp -L /etc/dsfm-latest/* /etc/dsfm && touch /etc/dsfm/.copied || exit; fi
               # Only a pod that is joining the group has a file of its own.
               own=/etc/dsfm/$DSFM_NODE.join.yaml
               if [ -e "$own" ]; then exec dsfm node --join --config "$own" "$@"; fi
@@ -109,8 +112,15 @@ spec:
           {{- include "dsfm.containerSecurity" . | nindent 10 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/dsfm}
+            # The disk engine's default directory
+            - {name: data, mountPath: /var/tmp, subPath: tables}
+            - {name: config, mountPath: /etc/dsfm-latest, readOnly: true}
+            - {name: pod-config, mountPath: /etc/dsfm}
             {{- include "dsfm.mounts" . | nindent 12 }}
-      volumes: {{- include "dsfm.volumes" . | nindent 8 }}
+      volumes:
+        - name: pod-config
+          emptyDir: {}
+        {{- include "dsfm.volumes" . | nindent 8 }}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -155,6 +155,16 @@ final class KubernetesTest {
                 .contains("group: sample\n", "data-directory: /var/lib/dsfm/data\n");
     }
 
+    /** The engine's default is /var/tmp if that is writable, and otherwise /tmp, which is an emptyDir. */
+    @Test
+    void theDiskEnginesDirectoryIsOnThePersistentVolumeButOutsideTheDataDirectory() {
+        JsonObject pod = at(byKind.get("StatefulSet"), "spec", "template", "spec");
+        JsonObject container = pod.getAsJsonArray("containers").get(0).getAsJsonObject();
+
+        assertThat(container.getAsJsonArray("volumeMounts"))
+                .contains(GSON.fromJson("{name: data, mountPath: '/var/tmp', subPath: tables}", JsonObject.class));
+    }
+
     @Test
     void podsAreFoundAskedAndStoppedAsNodesNeedIt() {
         JsonObject set = at(byKind.get("StatefulSet"), "spec");

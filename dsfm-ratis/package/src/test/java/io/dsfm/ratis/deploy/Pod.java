@@ -22,7 +22,8 @@ final class Pod {
     private final String address;
     private final JsonNode container;
     private final Host host;
-    private final Process process;
+    private final Map<String, JsonNode> volumesInEtc = new HashMap<>();
+    private volatile Process process;
 
     /** Starts the container, with {@code extra} added to its variables. */
     Pod(Network network, String name, String address, JsonNode spec, Volumes volumes, Map<String, String> extra)
@@ -38,22 +39,52 @@ final class Pod {
                     variable.get("name").asText(),
                     isName ? name : variable.get("value").asText());
         }
-        host = network.container(name, address, filesInEtc(spec, volumes), variables);
-        process = start();
-    }
-
-    private Map<String, String> filesInEtc(JsonNode spec, Volumes volumes) throws Exception {
-        Map<String, String> files = new HashMap<>();
         for (JsonNode mount : container.path("volumeMounts")) {
             String path = mount.get("mountPath").asText();
             for (JsonNode volume : spec.path("volumes")) {
                 if (path.startsWith("/etc/") && volume.get("name").equals(mount.get("name"))) {
-                    volumes.files(volume)
-                            .forEach((file, text) -> files.put(path.substring("/etc/".length()) + "/" + file, text));
+                    volumesInEtc.put(path, volume);
                 }
             }
         }
+        host = network.container(name, address, filesInEtc(volumes), variables);
+        makeWritable("emptyDir");
+        process = start();
+    }
+
+    private Map<String, String> filesInEtc(Volumes volumes) throws Exception {
+        Map<String, String> files = new HashMap<>();
+        for (Map.Entry<String, JsonNode> mount : volumesInEtc.entrySet()) {
+            String directory = mount.getKey().substring("/etc/".length());
+            JsonNode volume = mount.getValue();
+            Map<String, String> content = volume.has("emptyDir") ? Map.of("mount-point", "") : volumes.files(volume);
+            content.forEach((file, text) -> files.put(directory + "/" + file, text));
+        }
         return files;
+    }
+
+    /** Covers the volumes of this kind in /etc with empty directories, and returns their paths. */
+    private List<String> makeWritable(String kind) throws Exception {
+        List<String> paths = volumesInEtc.keySet().stream()
+                .filter(path -> volumesInEtc.get(path).has(kind))
+                .toList();
+        for (String path : paths) {
+            host.output("mount", "-n", "-t", "tmpfs", "tmpfs", path);
+        }
+        return paths;
+    }
+
+    /** Replaces the ConfigMap's file under the running container, as the kubelet does after an upgrade. */
+    void updateConfigMap(String file, String text) throws Exception {
+        for (String path : makeWritable("configMap")) {
+            host.output("sh", "-c", "printf %s \"$1\" >\"$0\"", path + "/" + file, text);
+        }
+    }
+
+    /** Stops the container and starts it again in the same pod. */
+    void restartContainer() throws Exception {
+        terminate();
+        process = start();
     }
 
     private Process start() throws IOException {

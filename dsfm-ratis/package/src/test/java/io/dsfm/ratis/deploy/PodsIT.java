@@ -65,6 +65,14 @@ final class PodsIT {
                     new Traffic(image, client, "dsfm-0.dsfm:8000,dsfm-1.dsfm:8000,dsfm-2.dsfm:8000", folder + "/tls");
             load.awaitResults();
 
+            // A bad upgrade reaches neither a running pod's probe, nor its hook, nor its restarted container.
+            int upgraded = (leader() + 1) % NODES;
+            pods[upgraded].updateConfigMap("node.yaml", "tls: {mistyped: key}");
+            pods[upgraded].restartContainer();
+            pods[upgraded].await("readinessProbe");
+            Run check = pods[upgraded].preStop();
+            assertThat(check.exitCode()).as(check.output()).isIn(0, 1); // 1 if a busy machine misses its deadline
+
             // The leader vanishes, and returns at another address while its name still has the old one.
             int moved = leader();
             network.unplug(pods[moved].host());
