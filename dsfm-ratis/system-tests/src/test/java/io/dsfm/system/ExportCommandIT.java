@@ -116,6 +116,37 @@ final class ExportCommandIT {
         assertThat(third.output()).contains("activeVersion=2").doesNotContain(Postgres.PASSWORD);
     }
 
+    @Test
+    void followsALeaderThatItWasNotGivenEvenAfterTheGivenNodeIsRemoved() throws Exception {
+        LedgerJars jars = new LedgerJars(workspace.directory().resolve("build"), LedgerProject.PACKAGE);
+        Files.copy(jars.first(), workspace.directory().resolve("ledger.jar"));
+        String raft = "127.0.0.1:" + Workspace.freePort();
+        String client = "127.0.0.1:" + Workspace.freePort();
+        workspace.write(
+                "n2.yaml",
+                Files.readString(workspace.directory().resolve("ledger.yaml"))
+                        .replace(
+                                "}]",
+                                "}, {node: n2, raft-address: '%s', client-address: '%s'}]".formatted(raft, client)));
+        dsfm("node --no-warm-up --config ledger.yaml");
+        Program second = dsfm("node --no-warm-up --join --config n2.yaml --node n2 --set data-directory=data/n2");
+        submit("Open {\"id\": 1, \"cents\": 900}\nOpen {\"id\": 2}\n" + TRANSFER.formatted(5));
+        second.await("serves clients", 1);
+        String options = " --deadline 2m --config ledger.yaml";
+        dsfm("member add n2 --raft-address " + raft + " --client-address " + client + options)
+                .finish();
+        dsfm("member promote n2" + options).finish();
+        dsfm("transfer n2" + options).finish();
+
+        export("");
+        awaitRows("SELECT sequence FROM dsfm_events ORDER BY sequence", "3");
+        dsfm("member remove n1" + options).finish();
+        workspace.write("inputs", TRANSFER.formatted(6));
+        dsfm("submit --deadline 2m --nodes " + client + " - <inputs").finish();
+
+        awaitRows("SELECT sequence FROM dsfm_events ORDER BY sequence", "3", "4");
+    }
+
     private void assertReadModel(Path jar) throws Exception {
         String listing = Pattern.compile("(?s)`Sent.java`:\n\n```java\n(.*?)```")
                 .matcher(Files.readString(Path.of("../../docs/guides/export.md")))

@@ -4,6 +4,7 @@ import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.proto.BackupPiece;
+import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.verify.BackupCheck;
 import io.dsfm.ratis.verify.Findings;
 import java.io.BufferedInputStream;
@@ -95,12 +96,11 @@ final class BackupCommand extends GroupCommand {
     }
 
     private BackupSource source() throws Exception {
-        List<NodeAddress> members = NodeRequests.members(group);
-        NodeAddress named = from == null ? null : NodeRequests.member(members, from);
+        List<NodeAnswer<Status>> states = NodeRequests.glanceAtAll(group);
+        NodeAddress named = from == null ? null : NodeRequests.member(NodeRequests.currentMembers(states), from);
         BackupSource source;
         try {
-            source = BackupSource.of(
-                    GroupLeader.await(group, members, NodeRequests.ask(members, group, NodeClient::glance)), named);
+            source = BackupSource.of(GroupLeader.await(group, states), named);
         } catch (CommandException e) {
             if (named == null) {
                 throw e;

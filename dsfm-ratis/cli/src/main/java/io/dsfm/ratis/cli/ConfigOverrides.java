@@ -33,6 +33,9 @@ final class ConfigOverrides {
                     "Override a value in the configuration file, such as node=n2 or tls.key=n2.key. Can be repeated.")
     private List<String> settings = new ArrayList<>();
 
+    private boolean isTolerant;
+    private boolean hasWarned;
+
     /** Overrides a value, like a final {@code --set}. */
     void set(String key, String value) {
         settings.add(key + "=" + value);
@@ -55,12 +58,38 @@ final class ConfigOverrides {
             }
             values.put(setting.substring(0, equals), setting.substring(equals + 1));
         }
-        return NodeConfigReader.read(
-                file,
-                new Overrides(
-                        ((Dsfm) spec.commandLine().getCommandSpec().root().userObject()).environment(),
-                        values,
-                        needsNode));
+        Overrides overrides = new Overrides(
+                ((Dsfm) spec.commandLine().getCommandSpec().root().userObject()).environment(), values, needsNode);
+        try {
+            return NodeConfigReader.read(file, overrides);
+        } catch (ConfigException invalid) {
+            if (!isTolerant) {
+                throw invalid;
+            }
+            return readConnection(file, overrides, invalid);
+        }
+    }
+
+    private NodeConfig readConnection(Path file, Overrides overrides, ConfigException invalid) throws ConfigException {
+        NodeConfig config;
+        try {
+            config = NodeConfigReader.readConnection(file, overrides);
+        } catch (ConfigException alsoInvalid) {
+            throw invalid; // it lists all errors
+        }
+        if (!hasWarned) {
+            hasWarned = true;
+            spec.commandLine()
+                    .getErr()
+                    .println("warning: a node would not start with this file: " + invalid.getMessage());
+            spec.commandLine().getErr().flush();
+        }
+        return config;
+    }
+
+    /** From now on, only warns about errors in settings that a connection to the group does not need. */
+    void tolerateUnrelatedErrors() {
+        isTolerant = true;
     }
 
     /** Reads the configuration of one node, or returns null if no file is given. */

@@ -29,7 +29,7 @@ final class DifferencesCommand extends GroupCommand {
     @Override
     public Integer call() throws Exception {
         List<NodeAnswer<Differences>> answers =
-                NodeRequests.ask(NodeRequests.members(group), group, NodeClient::differences);
+                NodeRequests.ask(NodeRequests.currentMembers(group), group, NodeClient::differences);
         NodeRequests.requirePermitted(answers);
         List<Found> found = new ArrayList<>();
         for (NodeAnswer<Differences> answer : answers) {

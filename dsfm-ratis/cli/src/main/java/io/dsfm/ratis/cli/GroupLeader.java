@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.Status;
 import java.util.List;
 import java.util.Objects;
@@ -22,10 +21,11 @@ final class GroupLeader {
 
     /** Returns the node that claims leadership in the highest term. */
     static Optional<NodeAnswer<Status>> find(List<NodeAnswer<Status>> answers) {
-        return answers.stream()
-                .filter(answer ->
-                        answer.value() != null && answer.value().getRole().equals("LEADER"))
-                .max((a, b) -> Long.compare(term(a), term(b)));
+        return answers.stream().filter(GroupLeader::isLeader).max((a, b) -> Long.compare(term(a), term(b)));
+    }
+
+    static boolean isLeader(NodeAnswer<Status> answer) {
+        return answer.value() != null && answer.value().getRole().equals("LEADER");
     }
 
     private static long term(NodeAnswer<Status> answer) {
@@ -34,38 +34,33 @@ final class GroupLeader {
     }
 
     /**
-     * Polls the members until one of them is the leader.
+     * Polls the nodes, and the members that they report, until one of them is the leader.
      *
      * @param first the statuses already fetched
      * @return the statuses from the round that found a leader
      */
-    static List<NodeAnswer<Status>> await(GroupOptions group, List<NodeAddress> members, List<NodeAnswer<Status>> first)
-            throws Exception {
+    static List<NodeAnswer<Status>> await(GroupOptions group, List<NodeAnswer<Status>> first) throws Exception {
         List<NodeAnswer<Status>> states = first;
         while (find(states).isEmpty()) {
             if (states.stream().allMatch(answer -> answer.value() == null)) {
                 throw NodeRequests.noneReachable(states);
             }
+            List<NodeAddress> members = states.stream().map(NodeAnswer::address).toList();
             if (isOver(group)) {
                 throw new CommandException(ExitCode.UNREACHABLE, "the group has no leader: nodes=" + members);
             }
             Thread.sleep(PAUSE_MILLIS);
-            states = NodeRequests.ask(members, group, NodeClient::glance);
+            states = NodeRequests.glanceAtAll(members, group, group.deadline());
         }
         // A stale node with another group id cannot lead, and need not block the command.
-        GroupIds.requireOne(states.stream()
-                .filter(state ->
-                        state.value() != null && state.value().getRole().equals("LEADER"))
-                .toList());
+        GroupIds.requireOne(states.stream().filter(GroupLeader::isLeader).toList());
+        group.rememberMembers(NodeRequests.currentMembers(states));
         return states;
     }
 
     /** Returns the leader and its status, waiting out an election if necessary. */
     static NodeAnswer<Status> await(GroupOptions group) throws Exception {
-        List<NodeAnswer<Status>> states =
-                NodeRequests.glanceAtAll(NodeRequests.members(group), group, group.deadline());
-        List<NodeAddress> members = states.stream().map(NodeAnswer::address).toList();
-        return find(await(group, members, states)).orElseThrow();
+        return find(await(group, NodeRequests.glanceAtAll(group))).orElseThrow();
     }
 
     /** Returns the leader's status, waiting out an election if necessary. */

@@ -97,6 +97,7 @@ final class GroupOptions {
     private @Nullable ClientTls tls;
     private @Nullable NodeConnector connector;
     private @Nullable ProgressWatch progress;
+    private List<NodeAddress> knownMembers = List.of();
     /** When the deadline started: at the first call of {@link #left}, or at the latest progress. */
     private long startNanos;
 
@@ -168,6 +169,21 @@ final class GroupOptions {
                 .distinct()
                 .map(address -> new NodeAddress(NodeAddress.UNNAMED, address))
                 .toList();
+    }
+
+    /** Lets a command with several steps go on after it has removed the only node that it was given. */
+    void rememberMembers(List<NodeAddress> members) {
+        knownMembers = members;
+    }
+
+    /** Returns the members when this command last found a leader; empty before that. */
+    List<NodeAddress> knownMembers() {
+        return knownMembers;
+    }
+
+    /** For a health check, which an edit of the file must not fail while the node still runs on the old one. */
+    void tolerateUnrelatedErrors() {
+        overrides.tolerateUnrelatedErrors();
     }
 
     /** Returns the addresses that a client starts with, including a configuration's external addresses. */

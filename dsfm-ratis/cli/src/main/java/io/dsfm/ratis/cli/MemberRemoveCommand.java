@@ -8,7 +8,8 @@ import picocli.CommandLine.Parameters;
         name = "remove",
         description = {
             "Removes a node from the group, whether or not it is running.",
-            "If the node is the leader, leadership is transferred first. Its data is left in place; delete the data before adding the node again."
+            "If the node is the leader, leadership is transferred first. Its data is left in place; delete the data before adding the node again.",
+            "Succeeds, and changes nothing, if the node is not a member."
         })
 final class MemberRemoveCommand extends GroupCommand {
 
@@ -18,14 +19,12 @@ final class MemberRemoveCommand extends GroupCommand {
     @Override
     public Integer call() throws Exception {
         MemberSteps steps = new MemberSteps(group);
-        // an error, so that a script with a mistyped id does not go on to stop a node that is still a member
-        if (!steps.remove(node)) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "no such member (already removed, or never added): node=" + node + ", accepted: "
-                            + MemberSteps.names(steps.members()));
-        }
-        print(node + " is no longer a member");
+        // The group does not remember former members. Listing the current ones makes a mistyped id visible.
+        print(
+                steps.remove(node)
+                        ? node + " is no longer a member"
+                        : "nothing to do: " + node + " is not a member; the members are "
+                                + MemberSteps.names(steps.members()));
         return ExitCode.OK.code();
     }
 }

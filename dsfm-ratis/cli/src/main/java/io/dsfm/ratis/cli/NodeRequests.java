@@ -7,12 +7,14 @@ import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Member;
+import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.Welcome;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,6 +24,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
 /**
  * Sends a request to several nodes in parallel. Each response is that node's own view, not the group's.
@@ -131,25 +134,79 @@ final class NodeRequests {
             List<NodeAddress> nodes, GroupOptions group, Duration timeout, Request<Status> request)
             throws ConfigException, InterruptedException {
         List<NodeAnswer<Status>> answers = new ArrayList<>(ask(nodes, group, timeout, request, false));
-        Set<NodeAddress> others = new LinkedHashSet<>();
-        for (NodeAnswer<Status> answer : answers) {
-            if (answer.value() != null) {
-                answer.value().getMembersList().stream()
-                        .map(NodeAddress::of)
-                        .filter(member -> answers.stream()
-                                .map(NodeAnswer::address)
-                                .noneMatch(asked -> asked.node().equals(member.node())
-                                        || asked.address().equals(member.address())))
-                        .forEach(others::add);
+        Set<NodeAddress> asked = new HashSet<>(nodes);
+        for (List<NodeAddress> more = missing(answers, asked); !more.isEmpty(); more = missing(answers, asked)) {
+            asked.addAll(more);
+            List<NodeAnswer<Status>> found = ask(more, group, timeout, request, false);
+            for (int i = 0; i < more.size(); i++) {
+                merge(answers, more.get(i).node(), found.get(i));
             }
-        }
-        if (!others.isEmpty()) {
-            answers.addAll(ask(List.copyOf(others), group, timeout, request, false));
         }
         return answers;
     }
 
-    /** Returns the members from the configuration or, without one, from the first node that answers. */
+    /** Returns the reported members that are new, or that may have moved from an address where they did not answer. */
+    private static List<NodeAddress> missing(List<NodeAnswer<Status>> answers, Set<NodeAddress> asked) {
+        return answers.stream()
+                .map(NodeAnswer::value)
+                .filter(Objects::nonNull)
+                .flatMap(status -> status.getMembersList().stream())
+                .map(NodeAddress::of)
+                .distinct()
+                .filter(member -> !asked.contains(member))
+                .filter(member -> answers.stream()
+                        .noneMatch(answer -> answer.address().address().equals(member.address())
+                                || answer.address().node().equals(member.node())
+                                        && answer.exitCode() != ExitCode.UNREACHABLE))
+                .toList();
+    }
+
+    /** Keeps one answer per member. */
+    private static void merge(List<NodeAnswer<Status>> answers, String member, NodeAnswer<Status> answer) {
+        int before =
+                answers.stream().map(known -> known.address().node()).toList().indexOf(member);
+        if (before < 0) {
+            answers.add(answer);
+        } else if (answer.value() != null && answer.address().node().equals(member)) {
+            answers.set(before, answer);
+        }
+    }
+
+    /** Returns the status of every node that the options name or that the group reports. */
+    static List<NodeAnswer<Status>> glanceAtAll(GroupOptions group)
+            throws ConfigException, CommandException, InterruptedException {
+        return glanceAtAll(members(group), group, group.deadline());
+    }
+
+    /** Returns the nodes that gave these answers, without those that the leader no longer lists as members. */
+    static List<NodeAddress> currentMembers(List<NodeAnswer<Status>> answers) {
+        Set<String> listed = answers.stream()
+                .filter(GroupLeader::isLeader)
+                .flatMap(leader -> Objects.requireNonNull(leader.value()).getMembersList().stream())
+                .map(MemberStatus::getNode)
+                .collect(Collectors.toSet());
+        return answers.stream()
+                .filter(answer -> listed.isEmpty()
+                        || listed.contains(answer.address().node())
+                        || answer.exitCode() == ExitCode.FAILED) // so that the caller notices a second group
+                .map(NodeAnswer::address)
+                .toList();
+    }
+
+    /** Returns the group's members, even if the configuration is outdated. */
+    static List<NodeAddress> currentMembers(GroupOptions group)
+            throws ConfigException, CommandException, InterruptedException {
+        List<NodeAnswer<Status>> answers = glanceAtAll(group);
+        if (answers.stream().allMatch(answer -> answer.exitCode() == ExitCode.UNREACHABLE)) {
+            throw noneReachable(answers);
+        }
+        return currentMembers(answers);
+    }
+
+    /**
+     * Returns the members that this command has last seen, or else those in the configuration, or else those that the
+     * first answering node lists. They may be outdated, and are therefore only where a search starts.
+     */
     static List<NodeAddress> members(GroupOptions group)
             throws ConfigException, CommandException, InterruptedException {
         return members(group, group.deadline());
@@ -158,6 +215,9 @@ final class NodeRequests {
     /** Like {@link #members(GroupOptions)}, with a timeout other than the command's deadline. */
     static List<NodeAddress> members(GroupOptions group, Duration timeout)
             throws ConfigException, CommandException, InterruptedException {
+        if (!group.knownMembers().isEmpty()) {
+            return group.knownMembers();
+        }
         if (group.config() != null) {
             return group.nodes();
         }
@@ -180,15 +240,19 @@ final class NodeRequests {
         throw noneReachable(welcomes);
     }
 
-    /** Like {@link #members(GroupOptions)}, but asks the group for further members if {@code node} is not among them. */
-    static List<NodeAddress> membersWith(GroupOptions group, String node)
+    /** Finds a member. It asks the others only if that member does not answer where it is expected. */
+    static NodeAddress locate(GroupOptions group, String node)
             throws ConfigException, CommandException, InterruptedException {
-        List<NodeAddress> members = members(group);
-        return members.stream().anyMatch(member -> member.node().equals(node))
-                ? members
-                : glanceAtAll(members, group, group.deadline()).stream()
-                        .map(NodeAnswer::address)
-                        .toList();
+        for (NodeAddress expected : members(group)) {
+            if (expected.node().equals(node)) {
+                NodeAnswer<Boolean> answer = ask(expected, group, client -> CompletableFuture.completedFuture(true));
+                if (answer.exitCode() != ExitCode.UNREACHABLE
+                        && answer.address().equals(expected)) {
+                    return expected;
+                }
+            }
+        }
+        return member(currentMembers(group), node);
     }
 
     /** Returns the member with this id, or fails with a usage error. */

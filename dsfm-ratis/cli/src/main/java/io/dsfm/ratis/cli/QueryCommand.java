@@ -66,7 +66,7 @@ final class QueryCommand extends GroupCommand {
     }
 
     private DatedAnswer ask(String node, byte[] query) throws Exception {
-        NodeAddress target = NodeRequests.member(NodeRequests.membersWith(group, node), node);
+        NodeAddress target = NodeRequests.locate(group, node);
         NodeAnswer<DatedAnswer> answer = NodeRequests.ask(target, group, client -> client.query(query));
         if (answer.value() == null) {
             throw new CommandException(

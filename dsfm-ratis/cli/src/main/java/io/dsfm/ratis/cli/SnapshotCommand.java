@@ -56,13 +56,12 @@ final class SnapshotCommand extends GroupCommand {
     }
 
     private List<NodeAddress> nodes() throws Exception {
-        List<NodeAddress> members = NodeRequests.members(group);
         if (chosen.isEmpty()) {
-            return members;
+            return NodeRequests.currentMembers(group);
         }
         List<NodeAddress> nodes = new ArrayList<>();
         for (String node : chosen) {
-            nodes.add(NodeRequests.member(members, node));
+            nodes.add(NodeRequests.locate(group, node));
         }
         return nodes;
     }

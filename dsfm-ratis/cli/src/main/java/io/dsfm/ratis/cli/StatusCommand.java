@@ -45,6 +45,9 @@ final class StatusCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
+        if (self) {
+            group.tolerateUnrelatedErrors();
+        }
         if (watch == null) {
             show();
         } else {

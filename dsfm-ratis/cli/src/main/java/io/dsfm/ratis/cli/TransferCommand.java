@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.Status;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -15,10 +14,9 @@ final class TransferCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-        List<NodeAddress> members = NodeRequests.membersWith(group, node);
-        NodeAddress target = NodeRequests.member(members, node);
-        List<NodeAnswer<Status>> states = NodeRequests.ask(members, group, NodeClient::glance);
-        NodeAddress leader = awaitLeader(members, states);
+        List<NodeAnswer<Status>> states = NodeRequests.glanceAtAll(group);
+        NodeAddress target = NodeRequests.member(NodeRequests.currentMembers(states), node);
+        NodeAddress leader = awaitLeader(states);
         if (leader.node().equals(target.node())) {
             print(node + " is already the leader");
             return ExitCode.OK.code();
@@ -27,7 +25,7 @@ final class TransferCommand extends GroupCommand {
             NodeAnswer<Boolean> answer = NodeRequests.ask(
                     leader, group, client -> client.transfer(node).thenApply(done -> true));
             if (answer.value() == null) {
-                states = NodeRequests.ask(members, group, NodeClient::glance);
+                states = NodeRequests.glanceAtAll(group);
             }
             if (answer.value() != null || isLeading(target, states)) {
                 print(node + " is now the leader, replacing " + leader.node());
@@ -40,7 +38,7 @@ final class TransferCommand extends GroupCommand {
                                 + unreachableHint(target, states));
             }
             // Another election intervened.
-            leader = awaitLeader(members, states);
+            leader = awaitLeader(states);
             if (leader.node().equals(target.node())) {
                 print(node + " is now the leader");
                 return ExitCode.OK.code();
@@ -55,10 +53,8 @@ final class TransferCommand extends GroupCommand {
     }
 
     /** Returns the leader, waiting out an election if necessary. */
-    private NodeAddress awaitLeader(List<NodeAddress> members, List<NodeAnswer<Status>> first) throws Exception {
-        return GroupLeader.find(GroupLeader.await(group, members, first))
-                .orElseThrow()
-                .address();
+    private NodeAddress awaitLeader(List<NodeAnswer<Status>> first) throws Exception {
+        return GroupLeader.find(GroupLeader.await(group, first)).orElseThrow().address();
     }
 
     /** Returns a hint if the target is also unreachable for this command, which is the likely cause. */

@@ -76,8 +76,8 @@ final class MemberCommandIT {
         assertThat(CommandRun.of(withNodes(add)).err())
                 .contains("n5 is already a member, so nothing was changed: raft-address=");
         assertThat(run(member("replace", 2, 5))).isEqualTo("n5 has replaced n2");
-        assertThat(CommandRun.of(withNodes("member", "remove", "n2")).err())
-                .contains("(already removed, or never added): node=n2, accepted: [n3, n4, n5]");
+        assertThat(run("member", "remove", "n2"))
+                .isEqualTo("nothing to do: n2 is not a member; the members are [n3, n4, n5]");
 
         assertThat(nodes.get("n2").waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(nodes.get("n2").exitValue()).as(errors("n2")).isZero();

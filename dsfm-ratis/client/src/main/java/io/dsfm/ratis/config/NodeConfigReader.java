@@ -23,7 +23,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
 
 /**
  * Reads a {@link NodeConfig} from YAML. Keys are the hyphenated component names, and durations and sizes have units.
@@ -42,6 +44,7 @@ public final class NodeConfigReader {
     private static final Pattern POLICY = Pattern.compile("earliest|sticky:[1-9][0-9]{0,8}|agree:[1-8]");
     private static final String POLICY_RULE = "earliest, sticky:WINDOW or agree:N";
     private static final String NODE_SOURCES = ", here, in " + Overrides.NODE_VARIABLE + " or with --set node=NAME";
+    private static final Set<String> CONNECTION_KEYS = Set.of("group", "node", "members", "listen", "tls");
     private static final int MAX_MEMBERS = 9;
     private static final int MAX_VARIANTS = 8;
 
@@ -60,6 +63,26 @@ public final class NodeConfigReader {
     /** Like {@link #read(Path)}, with the given overrides. */
     public static NodeConfig read(Path file, Overrides overrides) throws ConfigException {
         return parse(YamlFile.read(file), file, overrides);
+    }
+
+    /**
+     * Reads only the keys that are needed to connect to the group, so that errors in other keys do not matter. The other
+     * settings of the result are defaults or placeholders, and must not be used.
+     */
+    public static NodeConfig readConnection(Path file, Overrides overrides) throws ConfigException {
+        String yaml = YamlFile.read(file);
+        Node document = YamlFile.compose(yaml, file);
+        if (document instanceof MappingNode root) {
+            root.getValue()
+                    .removeIf(entry -> !(entry.getKeyNode() instanceof ScalarNode key
+                            && CONNECTION_KEYS.contains(key.getValue())));
+        }
+        Map<String, String> values = new HashMap<>(overrides.values());
+        List.of("data-directory", "application", "variants").forEach(required -> values.put(required, "unused"));
+        YamlProblems problems = new YamlProblems(file.toString(), yaml);
+        YamlValues outside =
+                new YamlValues(new Overrides(overrides.environment(), values, overrides.needsNode()), problems);
+        return read(document, file, overrides.needsNode(), problems, outside);
     }
 
     /**
