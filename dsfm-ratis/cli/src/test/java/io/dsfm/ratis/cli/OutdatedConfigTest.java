@@ -64,7 +64,7 @@ final class OutdatedConfigTest {
         assertThat(succeed("submit --hex 01")).startsWith("1\t");
         assertThat(succeed("query --hex 00")).isEqualTo("31");
         assertThat(succeed("query --hex --from n3 00")).isIn("30", "31");
-        assertThat(succeed("tail --hex --source leader --from 1 --count 1")).startsWith("1\t");
+        assertThat(succeed("tail --hex --source leader --from 1 --count 1")).startsWith("1 ");
         assertThat(succeed("member promote n3")).isEqualTo("n3 is now a voter");
         assertThat(succeed("member set n3 " + addresses(3))).contains("already up to date");
         assertThat(succeed("member list")).containsPattern("n2 .* leader");
@@ -178,6 +178,11 @@ final class OutdatedConfigTest {
         @Override
         public int specificationVersion() {
             return 2;
+        }
+
+        @Override
+        public int minSpecificationVersion() {
+            return 1;
         }
     }
 }
