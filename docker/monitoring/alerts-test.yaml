@@ -75,6 +75,28 @@ tests:
               summary: Group g has no leader
               description: Clients are blocked. A quorum of nodes must be running and able to reach each other. Check /readyz on each node.
 
+  - name: alerts name the call
+    interval: 10s
+    input_series:
+      - {series: 'dsfm_fallbacks_total{group="g", node="n1", variant="heap"}', values: '0 1x10'}
+      - {series: 'dsfm_last_fallback_sequence{group="g", node="n1", variant="heap", call="input", method="Open", stack="a < b"}', values: '_ 12345678x10'}
+      - {series: 'dsfm_instance_stuck_sequence{group="g", node="n1", variant="heap", call="timer", method="Book.onTimer", stack="c < d"}', values: '_ 12345679x10'}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: DsfmInputsFail
+        exp_alerts:
+          - exp_labels: {severity: warning, group: g, node: n1, variant: heap, call: input, method: Open, stack: a < b}
+            exp_annotations:
+              summary: Instance heap on node n1 of group g failed on an input
+              description: "A bug in the application made it roll an input back: method=Open, sequence=12345678, stack=a < b. The node's log has the stack trace. Deploy the fix as a new version."
+      - eval_time: 1m
+        alertname: DsfmInstanceStuck
+        exp_alerts:
+          - exp_labels: {severity: critical, group: g, node: n1, variant: heap, call: timer, method: Book.onTimer, stack: c < d}
+            exp_annotations:
+              summary: Instance heap on node n1 of group g is stuck in Book.onTimer
+              description: "The timer hangs or has thrown: sequence=12345679, stack=c < d. If no node can finish an input or timer, deploy a fix or use `dsfm skip`."
+
   - name: all nodes are down
     interval: 10s
     input_series:

@@ -41,11 +41,28 @@ groups:
           description: The instance diverged, threw an exception or was too slow, and is being rebuilt from a snapshot. See the node's log for the cause.
 
       - alert: DsfmInputsFail
-        expr: increase(dsfm_fallbacks_total[10m]) > 0 or (dsfm_fallbacks_total > 0 unless dsfm_fallbacks_total offset 10m)
+        # The first clause adds the latest call, which older nodes do not report.
+        expr: >
+          dsfm_last_fallback_sequence and ignoring (call, method, stack)
+            (increase(dsfm_fallbacks_total[10m]) > 0 or (dsfm_fallbacks_total > 0 unless dsfm_fallbacks_total offset 10m))
+          or ignoring (call, method, stack)
+            (increase(dsfm_fallbacks_total[10m]) > 0 or (dsfm_fallbacks_total > 0 unless dsfm_fallbacks_total offset 10m))
         labels: {severity: warning}
         annotations:
           summary: Instance {{ $labels.variant }} on node {{ $labels.node }} of group {{ $labels.group }} failed on an input
-          description: A bug in the application made it roll an input back. The node's log has the stack trace. Deploy the fix as a new version.
+          description: >-
+            A bug in the application made it roll an input back{{ if $labels.method }}: method={{ $labels.method }},
+            sequence={{ printf "%.0f" $value }}, stack={{ $labels.stack }}{{ end }}. The node's log has the stack trace.
+            Deploy the fix as a new version.
+
+      - alert: DsfmInstanceStuck
+        expr: dsfm_instance_stuck_sequence
+        labels: {severity: critical}
+        annotations:
+          summary: Instance {{ $labels.variant }} on node {{ $labels.node }} of group {{ $labels.group }} is stuck in {{ $labels.method }}
+          description: >-
+            The {{ $labels.call }} hangs or has thrown: sequence={{ printf "%.0f" $value }}, stack={{ $labels.stack }}.
+            If no node can finish an input or timer, deploy a fix or use `dsfm skip`.
 
       - alert: DsfmInstanceOut
         expr: dsfm_instance_trusted == 0

@@ -132,7 +132,7 @@ final class ActivateCommand extends GroupCommand {
 
     /**
      * Tries the version on one node at a time, the leader last, because a node that is short of memory may crash. Stops
-     * as soon as a previously reachable node fails to answer.
+     * as soon as a previously reachable node fails to answer or to make progress.
      */
     private List<NodeAnswer<VersionTried>> tryOut(List<NodeAddress> members, String leader, Set<String> reachable)
             throws Exception {
@@ -142,7 +142,8 @@ final class ActivateCommand extends GroupCommand {
         for (NodeAddress member : order) {
             NodeAnswer<VersionTried> answer = tryOut(member, !isDryRun);
             tried.add(answer);
-            if (answer.value() == null && reachable.contains(member.node())) {
+            if (answer.value() == null && reachable.contains(member.node())
+                    || group.progress().stalledActivity(member.node()) != null) {
                 break;
             }
         }
@@ -150,8 +151,15 @@ final class ActivateCommand extends GroupCommand {
     }
 
     private NodeAnswer<VersionTried> tryOut(NodeAddress member, boolean keepStandby) throws ConfigException {
-        return NodeRequests.ask(
+        NodeAnswer<VersionTried> answer = NodeRequests.ask(
                 member, group, client -> group.progress().follow(client).tryVersion(version, keepStandby));
+        String step = group.progress().stalledActivity(member.node());
+        if (answer.value() != null || step == null) {
+            return answer;
+        }
+        String problem = "no progress while " + step + "; fix the code if it hangs, or raise --deadline";
+        return new NodeAnswer<>(
+                answer.address(), VersionTried.newBuilder().setProblem(problem).build(), "", ExitCode.OK);
     }
 
     /** Renews or drops the standbys that the trial has left, and replaces those nodes' answers. */

@@ -22,6 +22,7 @@ final class BuiltInCommands {
         BY_NAME.put("snapshot", SnapshotCommand.class);
         BY_NAME.put("transfer", TransferCommand.class);
         BY_NAME.put("safe-to-stop", SafeToStopCommand.class);
+        BY_NAME.put("skip", SkipCommand.class);
         BY_NAME.put("member", MemberCommand.class);
         BY_NAME.put("replay", ReplayCommand.class);
         BY_NAME.put("backup", BackupCommand.class);

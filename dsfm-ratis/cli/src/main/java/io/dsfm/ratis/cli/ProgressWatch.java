@@ -28,6 +28,9 @@ final class ProgressWatch {
 
     private static final class Reported {
         long printedNanos;
+        /** The step in the last report, unless the command had advanced. */
+        @Nullable
+        String stalledActivity;
         /** The lowest remaining work since the node last reported that it was working. */
         long leastRemaining = Long.MAX_VALUE;
     }
@@ -60,11 +63,19 @@ final class ProgressWatch {
         }
         lastActivity = progress.getActivity();
         if (progress.hasRemaining() && progress.getRemaining() >= reported.leastRemaining) {
+            reported.stalledActivity = progress.getActivity();
             return false;
         }
+        reported.stalledActivity = null;
         reported.leastRemaining = progress.hasRemaining() ? progress.getRemaining() : Long.MAX_VALUE;
         restartDeadline.run();
         return true;
+    }
+
+    /** Returns the step at which a node last reported no progress, or null if it has advanced since. */
+    synchronized @Nullable String stalledActivity(String node) {
+        Reported reported = nodes.get(node);
+        return reported == null ? null : reported.stalledActivity;
     }
 
     /** Returns the most recently reported step, or null if no node has reported one. */

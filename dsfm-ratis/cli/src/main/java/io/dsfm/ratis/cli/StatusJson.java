@@ -79,6 +79,8 @@ final class StatusJson {
                         .put("clientAddress", member.getClientAddress())
                         .put("votes", member.getVotes())
                         .put("observer", member.getObserver()));
+        ArrayNode skipped = node.putArray("skippedInputs");
+        status.getSkippedInputsList().forEach(input -> skipped.add(MessageJson.of(input)));
         ArrayNode instances = node.putArray("instances");
         status.getInstancesList().forEach(instance -> addInstance(instances.addObject(), instance));
         ObjectNode metrics = node.putObject("metrics");
@@ -109,6 +111,12 @@ final class StatusJson {
                 .put("name", instance.getName())
                 .put("processId", instance.getProcessId())
                 .put("specificationVersion", instance.getSpecificationVersion());
+        if (instance.hasStuck()) {
+            node.set("stuck", MessageJson.of(instance.getStuck()));
+        }
+        if (instance.hasLastFallback()) {
+            node.set("lastFallback", MessageJson.of(instance.getLastFallback()));
+        }
         if (instance.hasCandidate()) {
             node.set("candidate", MessageJson.of(instance.getCandidate()));
         }

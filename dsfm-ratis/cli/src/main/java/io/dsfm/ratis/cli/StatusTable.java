@@ -72,6 +72,7 @@ final class StatusTable {
         lines.add("");
         lines.addAll(instances.lines());
         addProblems(lines, answers, ansi);
+        lines.addAll(FaultText.lines(answers, ansi));
         return lines;
     }
 

@@ -15,8 +15,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.concurrent.Semaphore;
 
-/** An application that replies with the words it gets and counts them; the input {@code throw} is its bug. */
+/** An application that replies with the words it gets and counts them; its bugs are the inputs {@code throw}, {@code hang} and {@code hang later}. */
 public class EchoProvider implements StateMachineProvider {
 
     @Override
@@ -109,11 +110,21 @@ public class EchoProvider implements StateMachineProvider {
             if (text.equals("throw")) {
                 throw new IllegalStateException("injected");
             }
+            if (text.equals("hang")) {
+                new Semaphore(0).acquireUninterruptibly();
+            } else if (text.equals("hang later")) {
+                outputs.scheduleTimer(1, context.timestampNanos());
+            }
             count++;
             outputs.reply(
                     isCrooked && text.startsWith("differ")
                             ? text.toUpperCase(Locale.ROOT).getBytes(UTF_8)
                             : bytes);
+        }
+
+        @Override
+        public void onTimer(InputContext context, long timerId, Outputs outputs) {
+            new Semaphore(0).acquireUninterruptibly();
         }
 
         @Override

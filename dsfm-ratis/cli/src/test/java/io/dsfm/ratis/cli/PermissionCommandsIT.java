@@ -32,12 +32,16 @@ final class PermissionCommandsIT {
     private EchoGroup group;
 
     private CommandRun run(String name, String... command) {
+        return CommandRun.of(arguments(name, command));
+    }
+
+    private String[] arguments(String name, String... command) {
         List<String> all = new ArrayList<>(List.of(command));
         all.addAll(List.of("--config", group.config("n1").toString(), "--deadline", "60s"));
         all.addAll(List.of("--tls-trust", certificates.trust().toString()));
         all.addAll(List.of("--tls-certificate", certificates.certificate(name).toString()));
         all.addAll(List.of("--tls-key", certificates.key(name).toString()));
-        return CommandRun.of(all.toArray(String[]::new));
+        return all.toArray(String[]::new);
     }
 
     private void assertRefused(String right, String... command) {
@@ -99,6 +103,12 @@ final class PermissionCommandsIT {
             assertThat(foreign.err()).contains("the client id is owned by another client name: clientId=7");
             assertThat(run("ops", "snapshot").exitCode()).isZero();
             assertThat(run("ops", "status").out()).contains("for lack of permission, the last: the ");
+
+            Process poison = processes.start(arguments("ops", "submit", "throw"));
+            while (poison.isAlive() && !run("ops", "status").out().contains("threw in an input")) {
+                poison.waitFor(100, TimeUnit.MILLISECONDS);
+            }
+            assertRefused("administer", "skip", "--sequence", "2");
         }
     }
 }

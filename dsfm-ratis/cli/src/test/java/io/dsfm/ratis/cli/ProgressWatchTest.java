@@ -33,6 +33,20 @@ final class ProgressWatchTest {
     }
 
     @Test
+    void remembersTheStepAtWhichANodeHasStalledUntilItAdvances() {
+        CommandProgress migrating =
+                waiting(1).toBuilder().setActivity("migrating").build();
+        watch.onReport("n1", migrating);
+        watch.onReport("n1", migrating);
+        assertThat(watch.stalledActivity("n1")).isEqualTo("migrating");
+        assertThat(watch.stalledActivity("n2")).isNull();
+
+        watch.onReport("n1", waiting(0));
+
+        assertThat(watch.stalledActivity("n1")).isNull();
+    }
+
+    @Test
     void waitingIsProgressOnlyWhileTheRemainderReachesNewLows() {
         assertThat(watch.onReport("n1", waiting(9))).isTrue();
         assertThat(watch.onReport("n1", waiting(9))).isFalse();

@@ -16,6 +16,7 @@ import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.SkipRequest;
 import io.dsfm.ratis.proto.SnapshotRequest;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
@@ -278,6 +279,17 @@ public final class NodeClient implements AutoCloseable {
                 .thenApply(noted -> null);
     }
 
+    /**
+     * Carries out one step of {@code dsfm skip} on this node. The protocol says when each step is allowed.
+     *
+     * @param request its correlation id is set by this method
+     * @return why the input must not be skipped, or an empty string
+     */
+    public CompletableFuture<String> skip(SkipRequest request) {
+        return ask(id -> ClientFrame.newBuilder().setSkip(request.toBuilder().setCorrelationId(id)))
+                .thenApply(frame -> frame.getSkipReply().getObjection());
+    }
+
     /** Closes the connection. Unanswered requests fail with {@link IndeterminateException}. */
     @Override
     public void close() {
@@ -386,6 +398,7 @@ public final class NodeClient implements AutoCloseable {
                 case TRANSFERRED -> complete(frame.getTransferred().getCorrelationId(), frame);
                 case MEMBER_CHANGED -> complete(frame.getMemberChanged().getCorrelationId(), frame);
                 case COMMAND_PROGRESS -> onReport(frame.getCommandProgress());
+                case SKIP_REPLY -> complete(frame.getSkipReply().getCorrelationId(), frame);
                 case NOTED -> complete(frame.getNoted().getCorrelationId(), frame);
                 case REFUSAL -> onRefusal(frame.getRefusal());
                 default -> {

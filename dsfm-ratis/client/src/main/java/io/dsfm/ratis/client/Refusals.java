@@ -46,6 +46,12 @@ final class Refusals {
                         RefusedException.Reason.KEY_TABLE_FULL,
                         "no room for another idempotency key; retry later, or raise idempotency.max-bytes or lower"
                                 + " idempotency.min-retention in the nodes' configuration" + request);
+            // A request that this client has abandoned has failed already.
+            case SKIPPED ->
+                new RefusedException(
+                        RefusedException.Reason.INVALID,
+                        "an operator skipped the request, because the state machine cannot execute it; do not send it"
+                                + " again" + request);
             default -> new RefusedException("not executed: requestNumber=" + requestNumber + ", outcome=" + kind);
         };
     }

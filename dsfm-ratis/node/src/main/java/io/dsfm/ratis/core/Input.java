@@ -140,4 +140,10 @@ public sealed interface Input {
      * undoes the switch.
      */
     record Running(int version) implements Input {}
+
+    /**
+     * Keeps the request or timer of this entry whose outcome has this position from being executed. No leader writes
+     * it: {@link Skips} adds it to an entry that is read, and only a backup stores it.
+     */
+    record Skip(long position) implements Input {}
 }

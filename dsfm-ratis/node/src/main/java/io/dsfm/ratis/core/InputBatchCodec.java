@@ -33,6 +33,7 @@ public final class InputBatchCodec {
     static final byte KEY = 8;
     private static final int KEY_BYTES = 1 + RequestKey.BYTES;
     static final byte CHANGE_KEY_LIMITS = 9;
+    static final byte SKIP_INPUT = 10;
     /** A separate kind, so that older nodes stop here instead of ignoring the version change. */
     static final byte ACTIVATE = 40;
 
@@ -79,7 +80,7 @@ public final class InputBatchCodec {
             return 5;
         } else if (input instanceof Input.ChangeSettings || input instanceof Input.ChangeKeyLimits) {
             return 25;
-        } else if (input instanceof Input.Activate) {
+        } else if (input instanceof Input.Activate || input instanceof Input.Skip) {
             return 9;
         }
         return 17; // every other kind has two 8-byte fields
@@ -138,10 +139,20 @@ public final class InputBatchCodec {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
         } else if (input instanceof Input.Activate activate) {
             out.put(ACTIVATE).putInt(activate.from()).putInt(activate.to());
+        } else if (input instanceof Input.Skip skip) {
+            out.put(SKIP_INPUT).putLong(skip.position());
         } else if (input instanceof Input.Running running) {
             // Older versions decode this, too, as a keep-alive for an unknown session.
             out.put(KEEP_ALIVE).putLong(NO_CLIENT).putLong(running.version());
         }
+    }
+
+    /** Returns a copy of an entry with one more input, which has no payload, before the others. */
+    static byte[] prepend(Input input, byte[] entry) {
+        ByteBuffer in = ByteBuffer.wrap(entry);
+        ByteBuffer out = ByteBuffer.allocate(entry.length + sizeBytes(input));
+        write(out.put(in.get()).putLong(in.getLong()).putInt(in.getInt() + 1), input);
+        return out.put(in).array();
     }
 
     /** Appends what precedes an input: its idempotency key and its owner, if it has them. */

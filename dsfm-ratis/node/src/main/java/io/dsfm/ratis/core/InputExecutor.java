@@ -29,6 +29,10 @@ final class InputExecutor {
     private final LongSupplier dueDigest;
     /** The new keys of the inputs that are being announced. */
     private final Set<RequestKey> announcedKeys = new HashSet<>();
+    /** The positions that the current entry skips. */
+    private final Set<Long> skips = new HashSet<>();
+
+    MachineCall.Listener calls = MachineCall.Listener.NONE;
 
     InputExecutor(
             MachineSlot slot,
@@ -53,6 +57,21 @@ final class InputExecutor {
     /** Starts an entry. */
     void onEntry() {
         results.endRun();
+        if (hasSkips()) {
+            skips.clear();
+        }
+    }
+
+    void skip(Input.Skip skip) {
+        skips.add(skip.position());
+    }
+
+    boolean hasSkips() {
+        return !skips.isEmpty();
+    }
+
+    private boolean isNextSkipped() {
+        return hasSkips() && skips.contains(cursor.position() + 1);
     }
 
     /**
@@ -122,7 +141,9 @@ final class InputExecutor {
         } else {
             cursor.nextInput(submit.clientId());
             output.begin(true);
+            calls.onEnter(MachineCall.Kind.INPUT);
             slot.execute(cursor, view.slice(submit.offset(), submit.length()), output);
+            calls.onExit();
             onExecuted(submit, Objects.requireNonNull(session), inputDigest, listener);
         }
     }
@@ -150,7 +171,7 @@ final class InputExecutor {
             return repeated(submit, session.responses.find(number), inputDigest);
         }
         RequestKey key = submit.key();
-        if (submit.skip()) {
+        if (submit.skip() || isNextSkipped()) {
             return consumed(OutcomeKind.SKIPPED, submit, session, skipped(number, null));
         }
         if (key != null) {
@@ -266,15 +287,21 @@ final class InputExecutor {
         }
     }
 
-    void fireTimers(int limit, OutcomeListener listener) {
-        for (int fired = 0; fired < limit; fired++) {
+    void fireTimers(int limit, long throughSequence, OutcomeListener listener) {
+        for (int fired = 0; fired < limit && cursor.sequence() < throughSequence; fired++) {
             TimerTable.Timer timer = timers.pollDue(cursor.timestampNanos());
             if (timer == null) {
                 return;
             }
+            if (isNextSkipped()) {
+                listener.onOutcome(ofTimer(OutcomeKind.SKIPPED, timer, null));
+                continue;
+            }
             cursor.nextInput(InputContext.NO_CLIENT);
             output.begin(false);
+            calls.onEnter(MachineCall.Kind.TIMER);
             byte[] encoded = slot.onTimer(cursor, timer, output);
+            calls.onExit();
             long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
             Response response = new Response(
                     timer.timerId(),
@@ -284,17 +311,13 @@ final class InputExecutor {
                     0,
                     outputDigest,
                     encoded);
-            listener.onOutcome(outcome(
-                    OutcomeKind.TIMER_FIRED,
-                    InputContext.NO_CLIENT,
-                    0,
-                    timer.timerId(),
-                    0,
-                    0,
-                    response,
-                    ReleaseLevel.LOCAL,
-                    Owner.NONE));
+            listener.onOutcome(ofTimer(OutcomeKind.TIMER_FIRED, timer, response));
         }
+    }
+
+    private Outcome ofTimer(OutcomeKind kind, TimerTable.Timer timer, @Nullable Response response) {
+        return outcome(
+                kind, InputContext.NO_CLIENT, 0, timer.timerId(), 0, 0, response, ReleaseLevel.LOCAL, Owner.NONE);
     }
 
     private Outcome responded(OutcomeKind kind, InputReader submit, Response response) {

@@ -159,6 +159,7 @@ public final class InputReader {
             case CHANGE_SETTINGS -> readSettings();
             case CHANGE_KEY_LIMITS -> readKeyLimits();
             case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
+            case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong());
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
             default -> throw damaged("unknown kind of input " + kind);
         };

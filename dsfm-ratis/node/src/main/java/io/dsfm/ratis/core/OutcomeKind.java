@@ -8,7 +8,7 @@ public enum OutcomeKind {
     REPEATED,
     /** A timer fired. */
     TIMER_FIRED,
-    /** The client abandoned the request before it was executed. It never will be. */
+    /** The client abandoned the request, or an operator skipped the request or timer. It is never executed. */
     SKIPPED,
     /** A retry of an executed request whose response is no longer cached. */
     ANSWER_FORGOTTEN,

@@ -17,10 +17,14 @@ public enum QuarantineReason {
     /** The group runs an application version that is not installed on this node. */
     WITHOUT_VERSION,
     /** It produced a fallback for an input that another instance, on any node, executed without failing. */
-    FAILED;
+    FAILED,
+    /** Its thread was abandoned in a query that exceeded its deadline, or in an input that was skipped or truncated. */
+    ABANDONED,
+    /** It executed an input that an operator has skipped, or is about to skip. */
+    SKIPPED;
 
     /** Whether the instance detected the problem itself and has already stopped. */
     public boolean isReported() {
-        return this == THREW || this == OVERTAKEN || this == LOST || this == WITHOUT_VERSION;
+        return this == THREW || this == OVERTAKEN || this == LOST || this == ABANDONED || this == WITHOUT_VERSION;
     }
 }

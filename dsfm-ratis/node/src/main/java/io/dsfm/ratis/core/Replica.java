@@ -138,7 +138,7 @@ public final class Replica implements AutoCloseable {
         int announced = 0; // the number of inputs, from the current one on, that need no announcement
         for (InputReader reader = batch.reader(); cursor.sequence() < throughSequence && reader.next(); announced--) {
             PipelinedMachine pipelined = slot.pipelined();
-            if (pipelined != null && announced <= 0) {
+            if (pipelined != null && announced <= 0 && !inputs.hasSkips()) {
                 announced = inputs.announce(pipelined, reader, batch.bytes(), throughSequence);
             }
             if (reader.isSubmit()) {
@@ -160,7 +160,9 @@ public final class Replica implements AutoCloseable {
         } else if (input instanceof Input.CloseSession close) {
             inputs.close(close);
         } else if (input instanceof Input.FireTimers fire) {
-            inputs.fireTimers((int) Math.min(fire.limit(), throughSequence - cursor.sequence()), listener);
+            inputs.fireTimers(fire.limit(), throughSequence, listener);
+        } else if (input instanceof Input.Skip skip) {
+            inputs.skip(skip);
         } else if (input instanceof Input.ChangeSettings change) {
             settings = change.settings();
         } else if (input instanceof Input.ChangeKeyLimits change) {
@@ -168,7 +170,9 @@ public final class Replica implements AutoCloseable {
         } else if (input instanceof Input.Running running) {
             slot.continueWith(running.version(), cursor.sequence() == 0, cursor.index(), undo);
         } else if (input instanceof Input.Activate activate) {
+            inputs.calls.onEnter(MachineCall.Kind.MIGRATION);
             slot.activate(activate, cursor, undo);
+            inputs.calls.onExit();
         }
     }
 
@@ -226,7 +230,22 @@ public final class Replica implements AutoCloseable {
 
     /** Runs a query against the current state. Exceptions from the state machine propagate unwrapped. */
     public byte[] query(byte[] query) {
-        return slot.machine().query(ByteBuffer.wrap(query).asReadOnlyBuffer());
+        inputs.calls.onEnter(MachineCall.Kind.QUERY);
+        try {
+            return slot.machine().query(ByteBuffer.wrap(query).asReadOnlyBuffer());
+        } finally {
+            inputs.calls.onExit();
+        }
+    }
+
+    /** Sets the listener for the calls of the state machine. */
+    public void calls(MachineCall.Listener listener) {
+        inputs.calls = listener;
+    }
+
+    /** Describes the call that is in progress or has just thrown. Another thread may ask, if the call outlasts that. */
+    public MachineCall call(MachineCall.Kind kind) {
+        return new MachineCall(kind, cursor.term(), cursor.index(), cursor.position() + 1, cursor.sequence());
     }
 
     private long dueDigest() {

@@ -59,7 +59,7 @@ final class AccessGuard {
             case OPEN_SESSION, SUBMIT, KEEP_ALIVE -> Right.SUBMIT;
             case QUERY -> Right.QUERY;
             case SUBSCRIBE -> Right.FOLLOW;
-            case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE, BOOTSTRAP, STOP_NOTICE ->
+            case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE, BOOTSTRAP, STOP_NOTICE, SKIP ->
                 Right.ADMINISTER;
             // Every client may find the leader and read the status and schemas. Credit and unsubscribe apply to a
             // subscription that was already authorized.
@@ -121,6 +121,7 @@ final class AccessGuard {
             case ACTIVATE -> frame.getActivate().getCorrelationId();
             case BOOTSTRAP -> frame.getBootstrap().getCorrelationId();
             case STOP_NOTICE -> frame.getStopNotice().getCorrelationId();
+            case SKIP -> frame.getSkip().getCorrelationId();
             case PING -> frame.getPing().getCorrelationId();
             case HELLO, SUBMIT, KEEP_ALIVE, SUBSCRIBE, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;
         };

@@ -13,6 +13,7 @@ import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.SkipRequest;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StopNotice;
@@ -165,6 +166,11 @@ public interface NodeService {
     default CompletableFuture<Activated> activate(int version) {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException("this node does not support version changes"));
+    }
+
+    /** Carries out one step of skipping an input, and returns why it must not be skipped, or an empty string. */
+    default CompletableFuture<String> skip(SkipRequest request) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot skip inputs"));
     }
 
     /** Transfers leadership. Completes when the target node is the leader. */

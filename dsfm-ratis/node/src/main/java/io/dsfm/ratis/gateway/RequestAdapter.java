@@ -11,6 +11,7 @@ import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.SkipReply;
 import io.dsfm.ratis.proto.Transferred;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.CompletableFuture;
@@ -149,6 +150,16 @@ final class RequestAdapter {
             case STOP_NOTICE -> {
                 node.onStopNotice(frame.getStopNotice());
                 noted(frame.getStopNotice().getCorrelationId());
+            }
+            case SKIP -> {
+                long id = frame.getSkip().getCorrelationId();
+                call(
+                        id,
+                        () -> node.skip(frame.getSkip()),
+                        objection -> NodeFrame.newBuilder()
+                                .setSkipReply(SkipReply.newBuilder()
+                                        .setCorrelationId(id)
+                                        .setObjection(objection)));
             }
             case MEMBER -> {
                 long id = frame.getMember().getCorrelationId();

@@ -85,7 +85,15 @@ public final class Exposition {
 
     /** Adds a value. {@code labelValue} is ignored if the metric has no label. */
     public void add(NodeMetric metric, String labelValue, double value) {
+        add(metric, labelValue, value, Map.of());
+    }
+
+    /** Adds a value with further labels. */
+    public void add(NodeMetric metric, String labelValue, double value, Map<String, String> more) {
         Labels labels = labels(metric.label(), labelValue);
+        for (Map.Entry<String, String> label : more.entrySet()) {
+            labels = labels.add(label.getKey(), label.getValue());
+        }
         add(metric.metricName(), metric.kind(), metric.help(), value * metric.factor(), labels);
     }
 

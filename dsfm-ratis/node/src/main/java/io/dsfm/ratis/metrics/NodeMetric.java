@@ -78,6 +78,18 @@ public enum NodeMetric {
             Kind.COUNTER,
             "Inputs and timers that the instance failed on and rolled back, such as by an exception in a handler.",
             "variant"),
+    LAST_FALLBACK(
+            "instance.lastFallback.",
+            "dsfm_last_fallback_sequence",
+            Kind.GAUGE,
+            "Sequence of the latest fallback, with the labels call, method and stack; absent if there is none.",
+            "variant"),
+    STUCK(
+            "instance.stuck.",
+            "dsfm_instance_stuck_sequence",
+            Kind.GAUGE,
+            "Sequence at which the instance has stalled or thrown, with the labels call, method and stack; absent otherwise.",
+            "variant"),
     DIGEST_TIME(
             "instance.digestNanos.",
             "dsfm_instance_digest_seconds",

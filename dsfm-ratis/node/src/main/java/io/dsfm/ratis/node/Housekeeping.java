@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.node.election.Leadership;
+import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.release.Execution;
@@ -10,13 +11,15 @@ import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
  * Periodic maintenance: rebuilds a quarantined instance once there is a snapshot from after its failure, and
- * transfers leadership if no instance is trusted. Also triggers the check for renewed certificates.
+ * transfers leadership if no instance is trusted, or if all are stalled in an input that a follower has finished. Also triggers the check for renewed certificates.
  *
  * <p>Threading: one thread; nothing blocks.
  */
@@ -30,6 +33,7 @@ final class Housekeeping implements Runnable {
     private final SnapshotStore store;
     private final Snapshots snapshots;
     private final Leadership leadership;
+    private final ToLongFunction<String> executedIndex;
     private final Runnable certificates;
     private final LongSupplier nanoClock;
 
@@ -42,12 +46,14 @@ final class Housekeeping implements Runnable {
             SnapshotStore store,
             Snapshots snapshots,
             Leadership leadership,
+            ToLongFunction<String> executedIndex,
             Runnable certificates,
             LongSupplier nanoClock) {
         this.execution = execution;
         this.store = store;
         this.snapshots = snapshots;
         this.leadership = leadership;
+        this.executedIndex = executedIndex;
         this.certificates = certificates;
         this.nanoClock = nanoClock;
 
@@ -63,7 +69,13 @@ final class Housekeeping implements Runnable {
             }
         }
         if (!execution.isFit()) {
-            transferLeadership();
+            transferLeadership(node -> true);
+        } else if (execution.isStalled()) {
+            Fault fault = execution.mostAdvanced().fault();
+            if (fault != null && fault.call().isSkippable()) {
+                transferLeadership(
+                        node -> executedIndex.applyAsLong(node) >= fault.call().index());
+            }
         }
     }
 
@@ -77,12 +89,14 @@ final class Housekeeping implements Runnable {
         }
     }
 
-    private void transferLeadership() {
+    private void transferLeadership(Predicate<String> isSuitable) {
         long nowNanos = nanoClock.getAsLong();
         if (nowNanos - transferredNanos < RETRY_NANOS) {
             return;
         }
-        List<String> successors = leadership.successors(TimeUnit.NANOSECONDS.toMillis(RETRY_NANOS));
+        List<String> successors = leadership.successors(TimeUnit.NANOSECONDS.toMillis(RETRY_NANOS)).stream()
+                .filter(isSuitable)
+                .toList();
         if (!successors.isEmpty()) {
             transferredNanos = nowNanos;
             // Rotate, since the previous successor may be unhealthy too.

@@ -22,6 +22,7 @@ import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.SkipAgent;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.node.results.StreamAgent;
 import io.dsfm.ratis.node.shadow.Shadows;
@@ -38,6 +39,7 @@ import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.SkipRequest;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StopNotice;
@@ -78,6 +80,7 @@ final class NodeBackend implements NodeService {
     private final KeySupport keySupport;
     private final JoinCoordinator join;
     private final StopNotices stopNotices;
+    private final SkipAgent skips;
     private final OwnerCache owners = new OwnerCache();
 
     NodeBackend(NodeParts parts, StatusReader statusReader, BackupSender backups, LogCompatibility compatibility) {
@@ -99,6 +102,7 @@ final class NodeBackend implements NodeService {
         this.backups = backups;
         this.compatibility = compatibility;
         this.keySupport = parts.keySupport;
+        this.skips = parts.skips;
         this.join = parts.join;
         this.stopNotices = parts.stopNotices;
     }
@@ -434,6 +438,14 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<Void> transfer(String node) {
         return leadership.transfer(node);
+    }
+
+    @Override
+    public CompletableFuture<String> skip(SkipRequest request) {
+        return join.isParticipating()
+                ? skips.onRequest(request)
+                : CompletableFuture.failedFuture(new RefusedException(
+                        RefusalReason.FAILED, "this node has no data, so it does not know what it has released"));
     }
 
     @Override

@@ -7,16 +7,19 @@ import io.dsfm.ratis.http.HttpPage;
 import io.dsfm.ratis.http.HttpReply;
 import io.dsfm.ratis.metrics.Exposition;
 import io.dsfm.ratis.metrics.NodeMetric;
+import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.InstanceFault;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The metrics and health endpoints of a node's HTTP port.
@@ -78,11 +81,32 @@ final class NodePages {
             exposition.add(NodeMetric.DUPLICATES, name, (double) score.duplicates());
             exposition.add(NodeMetric.LEAD, name, score.wins(), score.leadMedianNanos(), score.leadP99Nanos());
         }
+        for (Instance instance : execution.instances()) {
+            add(exposition, NodeMetric.STUCK, instance, instance.fault());
+            add(exposition, NodeMetric.LAST_FALLBACK, instance, instance.lastFallback());
+        }
         RatisMetrics.addTo(
                 exposition,
                 log.division().getMemberId().toString(),
                 members.list().all().map(NodeConfig.Member::node).toList());
         Exposition.Page page = exposition.write(accept);
         return new HttpReply(200, page.contentType(), page.body());
+    }
+
+    private void add(Exposition exposition, NodeMetric metric, Instance instance, @Nullable Fault fault) {
+        if (fault != null) {
+            InstanceFault status = fault.toStatus();
+            exposition.add(
+                    metric,
+                    NodeMetrics.name(execution.instances(), instance),
+                    (double) status.getSequence(),
+                    Map.of(
+                            "call",
+                            status.getCall(),
+                            "method",
+                            status.getMethod(),
+                            "stack",
+                            String.join(" < ", status.getStackList())));
+        }
     }
 }

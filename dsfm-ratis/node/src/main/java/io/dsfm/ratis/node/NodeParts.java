@@ -17,6 +17,7 @@ import io.dsfm.ratis.node.input.LogClock;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.LeadLimit;
+import io.dsfm.ratis.node.instance.StallWatch;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.log.DiskFault;
@@ -25,6 +26,7 @@ import io.dsfm.ratis.node.log.FlushDelay;
 import io.dsfm.ratis.node.log.LogWorkerThread;
 import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.log.RatisLogReader;
+import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.recovery.GracefulShutdown;
 import io.dsfm.ratis.node.recovery.RecoveryState;
@@ -34,6 +36,7 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.ResultPublisher;
+import io.dsfm.ratis.node.release.SkipAgent;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.node.results.StreamAgent;
 import io.dsfm.ratis.node.shadow.Shadows;
@@ -83,6 +86,7 @@ final class NodeParts {
     final DigestSchedule digests;
     final Execution execution;
     final Snapshots snapshots;
+    final SkipAgent skips;
     final StartupRestore restore;
     final VersionArchive archive;
     final VersionChange versions;
@@ -101,6 +105,7 @@ final class NodeParts {
     private final SnapshotTransfers transfers;
     private final LogClock clock;
     private final Housekeeping housekeeping;
+    private final List<StallWatch> stallWatches;
     private final GracefulShutdown gracefulShutdown;
     private final LogWorkerThread logWorker = new LogWorkerThread();
 
@@ -155,6 +160,12 @@ final class NodeParts {
                 index -> log.purge(execution.feed().pins().purgeableThrough(transfers.purgeableThrough(index))),
                 snapshotProblems,
                 () -> {});
+        skips = new SkipAgent(
+                execution,
+                RatisSettings.directory(StoredState.raftDirectory(directory), config.group()),
+                stored.skips(),
+                store::latestIndex,
+                recovery::watermark);
         versions = new VersionChange(execution, snapshots, store, dataVersion, archive, builds, directory);
 
         // Coordination with the other nodes
@@ -173,6 +184,7 @@ final class NodeParts {
                 log,
                 execution,
                 snapshots,
+                skips,
                 fatal);
         leadership =
                 new Leadership(log, members, execution, rules, peers.followers(), peers.catchUp()::leaderId, lifecycle);
@@ -206,7 +218,12 @@ final class NodeParts {
         // Periodic tasks
         NodeTls tls = surroundings.tls();
         Runnable certificates = tls == null ? () -> {} : tls::poll;
-        housekeeping = new Housekeeping(execution, store, snapshots, leadership, certificates, System::nanoTime);
+        housekeeping = new Housekeeping(
+                execution, store, snapshots, leadership, peers::executedIndex, certificates, System::nanoTime);
+        stallWatches = execution.instances().stream()
+                .map(instance -> new StallWatch(
+                        instance, execution.feed(), config.arbiter().stall()))
+                .toList();
         readiness = new Readiness(lifecycle, this, directory);
     }
 
@@ -303,6 +320,7 @@ final class NodeParts {
             readiness.run();
             keySupport.remember();
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
+                stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
                 versions.run();
                 housekeeping.run();
             }
@@ -342,6 +360,7 @@ final class NodeParts {
         ports.close();
         try {
             snapshots.close();
+            skips.close();
             shadows.stop();
             inputPath.stop();
             peers.stopTicking();

@@ -170,7 +170,10 @@ final class Readiness implements Runnable {
             case STARTING -> "starting";
             case JOINING -> "this node has no data, so its vote does not count; see its log";
             case RESTORING -> "restoring its state from a snapshot";
-            case RECOVERING -> "recovering entries that this node may have lost, so its vote is restricted";
+            case RECOVERING ->
+                execution.isFit() && !execution.isStalled()
+                        ? "recovering entries that this node may have lost, so its vote is restricted"
+                        : null; // the instances are the greater problem
             case LEARNER -> "learner: this node does not count for the quorum until it is promoted";
             case REMOVED -> "removed from the group";
             case FAILED -> "failed; see the node's log";
@@ -180,7 +183,7 @@ final class Readiness implements Runnable {
     }
 
     private @Nullable String localProblem() {
-        if (!execution.isFit()) {
+        if (!execution.isFit() || execution.isStalled()) {
             return "no healthy instance: "
                     + execution.instances().stream().map(Readiness::describe).collect(Collectors.joining(", "));
         }
@@ -226,8 +229,9 @@ final class Readiness implements Runnable {
     }
 
     private static String describe(Instance instance) {
-        String fault = instance.storageFault();
-        return instance.provider().variant() + " is " + instance.state().name().toLowerCase(Locale.ROOT)
-                + (fault == null ? "" : " (" + fault + ")");
+        String storageFault = instance.storageFault();
+        Object fault = storageFault == null ? instance.fault() : storageFault;
+        String state = instance.isTrusted() ? "stuck" : instance.state().name().toLowerCase(Locale.ROOT);
+        return instance.provider().variant() + " is " + state + (fault == null ? "" : " (" + fault + ")");
     }
 }

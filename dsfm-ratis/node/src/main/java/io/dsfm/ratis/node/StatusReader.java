@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.InstanceScore;
 import io.dsfm.ratis.node.coordination.CatchUpProtocol;
+import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.Progress;
@@ -17,6 +18,7 @@ import io.dsfm.ratis.node.membership.MemberChanges;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Released;
+import io.dsfm.ratis.node.release.SkipAgent;
 import io.dsfm.ratis.node.shadow.Shadows;
 import io.dsfm.ratis.node.snapshot.SnapshotProblems;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -66,6 +69,7 @@ final class StatusReader {
     private final Readiness readiness;
     private final Rivals rivals;
     private final StopNotices stopNotices;
+    private final SkipAgent skips;
     private final LearnerProgress learners;
     private final long startedNanos = System.nanoTime();
 
@@ -89,6 +93,7 @@ final class StatusReader {
         this.readiness = parts.readiness;
         this.rivals = parts.peers.rivals();
         this.stopNotices = parts.stopNotices;
+        this.skips = parts.skips;
         this.shadows = parts.shadows;
         this.connections = connections;
         this.denials = denials;
@@ -145,6 +150,7 @@ final class StatusReader {
                 .addAllWarnings(join.warnings())
                 .addAllWarnings(tls == null ? List.of() : tls.warnings())
                 .addAllWarnings(rivals.warnings())
+                .addAllSkippedInputs(skips.status())
                 .setRestoring(execution.isRestoring())
                 .setVotersChanging(changes.areVotersChanging())
                 .setUptimeMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos))
@@ -222,8 +228,10 @@ final class StatusReader {
 
     private InstanceStatus.Builder describe(Instance instance) {
         InstanceState state = execution.isLoading() ? InstanceState.RESTORING : instance.state();
-        return InstanceStatus.newBuilder()
-                .setOrdinal(instance.ordinal())
+        InstanceStatus.Builder status = InstanceStatus.newBuilder();
+        Optional.ofNullable(instance.fault()).map(Fault::toStatus).ifPresent(status::setStuck);
+        Optional.ofNullable(instance.lastFallback()).map(Fault::toStatus).ifPresent(status::setLastFallback);
+        return status.setOrdinal(instance.ordinal())
                 .setVariant(instance.provider().variant())
                 .setName(instance.profile().label())
                 .setSpecificationVersion(instance.provider().specificationVersion())

@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.election.VoteBackupFile;
 import io.dsfm.ratis.node.election.VoteFileRepair;
@@ -13,6 +14,7 @@ import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.join.JoinStateLoader;
 import io.dsfm.ratis.node.log.DiskFault;
 import io.dsfm.ratis.node.log.MemberList;
+import io.dsfm.ratis.node.log.SkipFile;
 import io.dsfm.ratis.node.membership.MemberListFile;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.recovery.RecoveryState;
@@ -40,6 +42,7 @@ record StoredState(
         RecoveryState recovery,
         JoinCoordinator join,
         VoteBackupFile votes,
+        Skips skips,
         boolean isNonVoter,
         Watermark missing) {
 
@@ -73,8 +76,9 @@ record StoredState(
             JoinCoordinator join = new JoinCoordinator(
                     config, directory, joinState, isJoining, recovery, network::refusal, firstRequestId);
             VoteBackupFile votes = VoteBackupFile.start(directory, RatisStarter.segments(config, storage));
+            Skips skips = SkipFile.read(RatisStarter.group(config, storage));
             boolean isNonVoter = isJoining || joinState.admittedAt() != null;
-            return new StoredState(config, directory, members, recovery, join, votes, isNonVoter, missing);
+            return new StoredState(config, directory, members, recovery, join, votes, skips, isNonVoter, missing);
         } catch (IOException e) {
             throw new NodeStartException(
                     NodeStartException.Kind.FAILED,

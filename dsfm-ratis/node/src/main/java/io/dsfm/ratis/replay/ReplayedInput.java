@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.statemachine.InputContext;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +46,7 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes)
         int next = 0;
         for (Input input : batch.inputs()) {
             if (input instanceof Input.FireTimers) {
-                while (next < outcomes.size() && outcomes.get(next).kind() == OutcomeKind.TIMER_FIRED) {
+                while (next < outcomes.size() && outcomes.get(next).clientId() == InputContext.NO_CLIENT) {
                     next++;
                 }
             } else if (input instanceof Input.Submit || input instanceof Input.OpenSession) {

@@ -8,6 +8,7 @@ import io.dsfm.ratis.config.RestoredDirectory;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.node.join.JoinStateFile;
 import io.dsfm.ratis.node.log.DamagedLogException;
+import io.dsfm.ratis.node.log.SkipFile;
 import io.dsfm.ratis.node.log.StoredVote;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import io.dsfm.ratis.node.results.store.NewestResult;
@@ -127,6 +128,11 @@ public final class DirectoryCheck {
         SnapshotsCheck snapshots = SnapshotsCheck.of(identity, files.snapshotDirectories());
         checkLog(files.segments(), snapshots);
         checkResults();
+        try {
+            SkipFile.read(files.group());
+        } catch (DamagedDataException e) {
+            damage.add(new Finding(e.file() + " (" + e.found() + ")", e.remedy()));
+        }
     }
 
     /** Checks the membership file and returns whether the node has ever joined its group. */

@@ -77,6 +77,11 @@ public final class OutputText {
         return line(() -> format.formatInput(input.slice()));
     }
 
+    /** Returns the name of an input's type. */
+    public static String inputType(ByteBuffer input, TextFormat format) {
+        return line(() -> format.formatInputType(input.slice()));
+    }
+
     static ByteBuffer view(byte[] bytes) {
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
     }

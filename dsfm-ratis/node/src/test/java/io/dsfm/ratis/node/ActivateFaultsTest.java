@@ -11,6 +11,7 @@ import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.instance.VersionTrial;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.proto.Activated;
@@ -210,6 +211,27 @@ final class ActivateFaultsTest extends VersionedGroup {
 
             assertThat(tried.getTrouble()).isEmpty();
             assertThat(tried.getCompared()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aConversionThatHangsInTheShadowAndTheTrialIsNamedWhileTheOldVersionServes() throws Exception {
+        Path gate = directory.resolve("gate");
+        try (TestGroup group = group(1, "gate " + gate).start();
+                GroupClient client = group.client()) {
+            pay(client, 1);
+            Execution execution = group.node("n1").parts().execution;
+            Instance instance = execution.instances().get(0);
+
+            VersionTrial trial = instance.versions()
+                    .tryOut(instance, new VersionTrial.Request(2, false, execution.feed(), directory));
+
+            eventually(
+                    "the trial names the call",
+                    () -> trial.phase().matches(".* in one call: method=.*restoreSnapshot"));
+            assertThat(pay(client, 10)).noneMatch(VersionedGroup::hasFee);
+            Files.createFile(gate);
+            trial.result().get(60, TimeUnit.SECONDS);
         }
     }
 

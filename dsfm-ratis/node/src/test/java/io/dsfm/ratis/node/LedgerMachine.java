@@ -142,6 +142,9 @@ class LedgerMachine implements StateMachine {
 
     @Override
     public byte[] query(ByteBuffer query) {
+        while (variant.equals("broken") && query.equals(ByteBuffer.wrap(input("hang")))) {
+            Thread.onSpinWait();
+        }
         if (query.remaining() == 5) {
             throw new IllegalArgumentException("injected");
         }

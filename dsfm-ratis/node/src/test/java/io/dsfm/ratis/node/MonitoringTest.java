@@ -57,11 +57,13 @@ final class MonitoringTest {
                 scraped.putAll(scraped(get(group, node, "/metrics").body()));
             }
             Map<String, Told> documented = documented();
-            // Nodes of this test have neither a certificate nor a snapshot, and no candidates or API port.
+            // Nodes of this test have neither a certificate nor a snapshot, and no faults, candidates or API port.
             documented.keySet().removeIf(name -> name.startsWith("dsfm_candidate_") || name.startsWith("dsfm_api_"));
             documented.keySet().removeIf(name -> name.startsWith("dsfm_export_")); // not a node's
             documented.remove(NodeMetric.SNAPSHOT_TIME.metricName());
             documented.remove(NodeMetric.CERTIFICATE.metricName());
+            documented.remove(NodeMetric.STUCK.metricName());
+            documented.remove(NodeMetric.LAST_FALLBACK.metricName());
 
             assertThat(scraped).isEqualTo(documented);
             String leader = group.awaitLeader();

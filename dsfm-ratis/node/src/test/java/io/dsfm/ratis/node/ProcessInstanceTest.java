@@ -16,8 +16,11 @@ import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.proto.InstanceFault;
+import io.dsfm.ratis.proto.SkipStep;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -144,6 +147,32 @@ final class ProcessInstanceTest {
             for (String node : NODES) {
                 eventually("trusted again: " + node, () -> last(group, node).isTrusted());
             }
+        }
+    }
+
+    @Test
+    void aLoneProcessSurvivesAnEndlessQueryAndASkippedInput() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "broken")
+                        .configure(ProcessInstanceTest::withProcess)
+                        .with(new Arbitration("earliest", Dispute.HALT, Duration.ofSeconds(3)))
+                        .start();
+                GroupClient client = group.client()) {
+            submit(client, "before", 1);
+            assertThatThrownBy(() -> client.query(input("hang")).get()).hasMessageContaining("exceeded its deadline");
+
+            CompletableFuture<Result> poison = client.submit(input("hang"));
+            CompletableFuture<Result> next = client.submit(input("next"));
+            eventually("it is stuck", () -> {
+                Fault fault = last(group, "n1").fault();
+                return fault != null && fault.call().isSkippable();
+            });
+            InstanceFault fault = group.status("n1").getInstances(0).getStuck();
+            assertThat(StuckCallTest.skip(group, "n1", SkipStep.HOLD_INPUT, fault))
+                    .isEmpty();
+            StuckCallTest.skip(group, "n1", SkipStep.SKIP_INPUT, fault);
+
+            assertThatThrownBy(poison::get).hasMessageContaining("an operator skipped the request");
+            assertThat(countIn(next)).isEqualTo(2);
         }
     }
 

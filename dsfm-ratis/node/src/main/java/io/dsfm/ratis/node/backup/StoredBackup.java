@@ -1,12 +1,14 @@
 package io.dsfm.ratis.node.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.backup.SnapshotAndLog.Extent;
 import io.dsfm.ratis.node.backup.format.BackupEntry;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.node.backup.format.BackupWriter;
+import io.dsfm.ratis.node.log.SkipFile;
 import io.dsfm.ratis.segment.DamagedSegmentException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +57,7 @@ public final class StoredBackup {
                 writer.snapshot(snapshot, snapshotBytes);
             }
             if (stored.covered().index() < throughIndex) {
-                writeLog(stored, throughIndex, writer);
+                writeLog(stored, SkipFile.read(group), throughIndex, writer);
             }
             writer.end();
         } catch (DamagedSegmentException e) {
@@ -63,14 +65,15 @@ public final class StoredBackup {
         }
     }
 
-    private static void writeLog(SnapshotAndLog stored, long throughIndex, BackupWriter writer)
+    private static void writeLog(SnapshotAndLog stored, Skips skips, long throughIndex, BackupWriter writer)
             throws IOException, DamagedDataException, DamagedSegmentException {
         long[] last = {stored.covered().index()};
         stored.read(entry -> {
             last[0] = entry.getIndex();
             if (entry.hasStateMachineLogEntry()) {
                 byte[] inputs = entry.getStateMachineLogEntry().getLogData().toByteArray();
-                writer.entry(new BackupEntry(entry.getTerm(), entry.getIndex(), inputs));
+                writer.entry(new BackupEntry(
+                        entry.getTerm(), entry.getIndex(), skips.apply(entry.getTerm(), entry.getIndex(), inputs)));
             }
             return entry.getIndex() < throughIndex;
         });

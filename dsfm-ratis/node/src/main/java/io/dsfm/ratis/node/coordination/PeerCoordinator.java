@@ -27,6 +27,7 @@ import io.dsfm.ratis.node.membership.MembershipVersion;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.release.SkipAgent;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.peer.AppendGate;
 import io.dsfm.ratis.peer.ClientAddresses;
@@ -118,6 +119,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     private final Rivals rivals;
     private final SnapshotProtocol snapshotPolls;
     private final FallbackProtocol fallbacks;
+    private final PoisonProtocol poison;
 
     private volatile @Nullable Future<?> ticking;
     private volatile int ticks;
@@ -150,6 +152,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
             RatisLog log,
             Execution execution,
             Snapshots snapshots,
+            SkipAgent skips,
             Fatal fatal) {
         this.self = config.self();
         this.lifecycle = lifecycle;
@@ -193,6 +196,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
+        poison = new PoisonProtocol(network, execution, skips, join::isParticipating);
         if (join.isParticipating()) {
             appendGate.open();
         }
@@ -375,6 +379,9 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
 
     @Override
     public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+        if (PoisonProtocol.isRequest(body)) {
+            return poison.onRequest(from, body);
+        }
         return FallbackMessages.isRequest(body) ? fallbacks.onRequest(from, body) : snapshotPolls.onRequest(from, body);
     }
 
@@ -448,6 +455,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
             // A new leader may have truncated the log without appending anything to execute.
             execution.onEntriesOf(log.term());
             housekeeping.run();
+            poison.tick(othersAndNewcomer());
         }
     }
 
@@ -497,6 +505,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
                     network.hasHeardCallers());
             if (hasJoined) {
                 membership.follow(); // enables or disables elections, before any entry can change the members
+                poison.onJoined();
                 appendGate.open();
             }
             if (isElectionDeferred && canLeadAlone() && log.isStarted()) {
@@ -573,10 +582,12 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     public void onLinkUp(String node) {
         followers.onLinkUp(node);
         rivals.onMet(node);
+        poison.send(node);
     }
 
     @Override
     public void onLinkDown(String node) {
         followers.onLinkDown(node);
+        poison.onLinkDown(node);
     }
 }

@@ -1,6 +1,8 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.Arrays;
 import java.util.Map;
@@ -8,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Counts and logs the inputs on which an instance failed and produced a {@linkplain Outcome#isFallback fallback}. Each
  * place in the code is rate-limited separately, so that a frequent bug does not hide another.
  *
- * <p>Threading: the instance's thread. Any thread may read the count.
+ * <p>Threading: the instance's thread. Any thread may call the getters.
  */
 final class FallbackLog {
 
@@ -28,14 +31,27 @@ final class FallbackLog {
     /** By the label of the build that failed. */
     private final Map<String, Long> counts = new ConcurrentHashMap<>();
 
+    private volatile @Nullable Fault last;
+
     void onFallback(Instance instance, Outcome fallback, Throwable cause) {
+        Fault fault = new Fault(
+                Fault.Kind.FAILED,
+                new MachineCall(
+                        fallback.kind() == OutcomeKind.TIMER_FIRED ? MachineCall.Kind.TIMER : MachineCall.Kind.INPUT,
+                        fallback.term(),
+                        fallback.logIndex(),
+                        fallback.position(),
+                        Objects.requireNonNull(fallback.response()).sequence()),
+                cause);
+        last = fault;
         long number = counts.merge(instance.profile().label(), 1L, Long::sum);
         if (limiter.isDue(place(cause), System.nanoTime())) {
             LOG.error(
                     "the state machine failed on an input and rolled it back; deploy the fix as a new version, since"
-                            + " it changes results: instance={}, sequence={}, index={}, clientId={}, failures={}",
+                            + " it changes results: instance={}, method={}, sequence={}, index={}, clientId={}, failures={}",
                     instance,
-                    Objects.requireNonNull(fallback.response()).sequence(),
+                    fault.method(),
+                    fault.call().sequence(),
                     fallback.logIndex(),
                     fallback.clientId(),
                     number,
@@ -49,6 +65,11 @@ final class FallbackLog {
         return Stream.concat(remote, Arrays.stream(cause.getStackTrace()).map(StackTraceElement::toString))
                 .limit(FRAMES)
                 .collect(Collectors.joining(" ", cause.getClass().getName() + " ", ""));
+    }
+
+    @Nullable
+    Fault last() {
+        return last;
     }
 
     long count(String label) {

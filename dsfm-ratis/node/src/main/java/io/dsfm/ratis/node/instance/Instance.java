@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeListener;
@@ -23,7 +24,10 @@ import io.dsfm.ratis.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOError;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +42,8 @@ import org.slf4j.LoggerFactory;
  * thread polls {@link #outcomes} and decides whether the instance is trusted.
  *
  * <p>Failure: if the state machine throws or its host process is lost, the instance stops and queues {@link Failed}.
- * {@link #rebuild} restarts it from a snapshot.
+ * {@link #rebuild} restarts it from a snapshot. A thread that hangs in the state machine can be
+ * {@linkplain #tryAbandon abandoned}. It keeps its replica, and a new thread takes over everything else.
  */
 public final class Instance implements Runnable {
 
@@ -75,12 +80,16 @@ public final class Instance implements Runnable {
     private final Quarantine quarantine = new Quarantine();
     private final ProcessReplacement replacement;
     private final Rebuilder rebuilder;
-    private final Thread thread;
+    private final ThreadFactory threads;
+    private final AtomicReference<@Nullable Fault> fault = new AtomicReference<>();
     // Both set by start(), before the thread runs.
     private LeadLimit leadLimit;
     private InstanceListener listener;
 
     private Replica replica;
+    /** The thread that runs the instance, and its current call. */
+    private volatile CallMarker calls;
+
     private volatile Progress progress;
     private volatile boolean isStopped;
     private volatile boolean isHeldBack;
@@ -129,8 +138,8 @@ public final class Instance implements Runnable {
         this.rebuilder = new Rebuilder(store, feed, quarantine, replacement);
         this.replica = store.create();
         this.progress = Progress.of(replica);
-        this.thread =
-                Daemons.named("instance-" + ordinal + "-" + provider.variant()).newThread(this);
+        this.threads = Daemons.named("instance-" + ordinal + "-" + provider.variant());
+        this.calls = new CallMarker(threads.newThread(this));
         store.onLost(this::signal);
     }
 
@@ -138,12 +147,13 @@ public final class Instance implements Runnable {
     public void start(LeadLimit limit, InstanceListener events) {
         leadLimit = limit;
         listener = events;
-        thread.start();
+        calls.thread.start();
     }
 
     /** Stops the thread and drops pending tasks. If the state machine hangs, its thread is abandoned. */
     public void stop() throws InterruptedException {
         abort();
+        Thread thread = calls.thread;
         if (thread.getState() == Thread.State.NEW) {
             store.dispose(); // the node failed to start
         }
@@ -195,7 +205,10 @@ public final class Instance implements Runnable {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable runnable = () -> {
             try {
+                calls.attach(replica, result);
                 result.complete(task.run(replica));
+            } catch (CallMarker.Abandoned e) {
+                throw e;
             } catch (Exception | Error e) {
                 result.completeExceptionally(e);
             }
@@ -234,7 +247,13 @@ public final class Instance implements Runnable {
 
     @Override
     public void run() {
+        run(() -> {});
+    }
+
+    private void run(Runnable first) {
+        CallMarker own = calls;
         try {
+            first.run();
             while (!isStopped) {
                 boolean isBusy = doTasks();
                 isBusy |= doEntry();
@@ -242,13 +261,52 @@ public final class Instance implements Runnable {
                     wake.await(IDLE_NANOS);
                 }
             }
+        } catch (CallMarker.Abandoned e) {
+            Thread.interrupted(); // an interrupt would abort the machine's I/O
+            own.replica().close();
+            return;
         } catch (IOException | RuntimeException | Error e) {
             isStopped = true; // set first, so that node shutdown does not wait for this instance
             fatal.onFatal("instance failed: instance=" + this + ", " + e.getMessage(), e);
-        } finally {
-            replacement.cancel();
-            store.dispose();
         }
+        replacement.cancel();
+        store.dispose();
+    }
+
+    /**
+     * Gives up a call that is still in progress, and stops the instance for a rebuild. A host process is killed. A call
+     * in this process is interrupted, and keeps its thread for as long as it ignores that.
+     *
+     * @param onAbandoned runs before the instance stops, unless the call has ended
+     */
+    void tryAbandon(CallMarker.Sample sample, Runnable onAbandoned) {
+        CallMarker old = calls;
+        if (isStopped || !old.isIn(sample)) {
+            return;
+        }
+        if (profile().process() != null) {
+            onAbandoned.run();
+            store.abandon("its call was abandoned");
+        } else if (old.tryAbandon(sample)) {
+            onAbandoned.run();
+            old.thread.interrupt();
+            calls = new CallMarker(threads.newThread(() -> run(() -> takeOver(sample.call()))));
+            calls.thread.start();
+        }
+    }
+
+    private void takeOver(MachineCall abandoned) {
+        isBusyWithTask = false;
+        boolean isWrong = quarantine.isFoundWrong() && !abandoned.isSkippable();
+        fail(QuarantineReason.ABANDONED, isWrong ? abandoned.index() : Quarantine.SOUND);
+        store.forgetLatest();
+        replica = store.create(); // for the tasks that run before the rebuild
+    }
+
+    /** Lets an instance that an input has stopped rebuild from a snapshot before that input. */
+    void allowAnySnapshot() {
+        CompletableFuture<?> unused = execute(stopped ->
+                state() == InstanceState.STOPPED && missingVersion == 0 && quarantine.stop(Quarantine.SOUND));
     }
 
     private boolean doTasks() {
@@ -360,16 +418,26 @@ public final class Instance implements Runnable {
         if (batch.index() > committedIndex) {
             replica.mark();
         }
+        CallMarker own = calls;
+        own.attach(replica, null);
         CheckpointMismatch mismatch;
+        MachineCall.Kind unfinished = MachineCall.Kind.CALL;
         try {
-            mismatch = replica.executePacked(batch, new EntryOutcomes(isReplay));
+            try {
+                mismatch = replica.executePacked(batch, new EntryOutcomes(isReplay));
+            } finally {
+                unfinished = own.unwind(); // first, because an abandoned thread must not handle its exception
+            }
         } catch (MachineLostException e) {
             onLost(e, batch.index());
+            onFault(new Fault(Fault.Kind.LOST, replica.call(unfinished), e));
             return;
         } catch (ExecutionException e) {
+            Fault threw = new Fault(Fault.Kind.THREW, replica.call(unfinished), Objects.requireNonNull(e.getCause()));
             LOG.error(
-                    "instance stopped because its state machine threw an exception: instance={}, {}",
+                    "instance stopped because its state machine threw an exception: instance={}, method={}, {}",
                     this,
+                    threw.method(),
                     e.getMessage(),
                     e);
             storageFault = e.getCause() instanceof IOError io && io.getCause() != null
@@ -377,6 +445,7 @@ public final class Instance implements Runnable {
                     : null;
             store.abandon("its state machine threw an exception");
             fail(QuarantineReason.THREW, batch.index());
+            onFault(threw);
             return;
         }
         publish();
@@ -570,6 +639,28 @@ public final class Instance implements Runnable {
     /** Returns the number of inputs, other than replayed ones, for which the running build produced a fallback. */
     public long fallbacks() {
         return fallbackLog.count(profile().label());
+    }
+
+    /** Returns the latest of the {@link #fallbacks}, or null. */
+    public @Nullable Fault lastFallback() {
+        return fallbackLog.last();
+    }
+
+    /** Returns the call that the instance is stuck in, or that has stopped it; or null. */
+    public @Nullable Fault fault() {
+        return fault.get();
+    }
+
+    void onFault(Fault latest) {
+        fault.set(latest);
+    }
+
+    void clearFault(Fault over) {
+        fault.compareAndSet(over, null);
+    }
+
+    CallMarker calls() {
+        return calls;
     }
 
     public InstanceState state() {

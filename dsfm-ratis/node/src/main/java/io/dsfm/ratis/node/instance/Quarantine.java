@@ -48,7 +48,7 @@ final class Quarantine {
 
     /** Quarantines the instance, and returns whether it was trusted or offered before. */
     boolean tryDistrust(QuarantineReason reason) {
-        isSound = reason == QuarantineReason.LEFT_BEHIND;
+        isSound = reason == QuarantineReason.LEFT_BEHIND || reason == QuarantineReason.SKIPPED;
         InstanceState before = state.getAndUpdate(
                 now -> now == InstanceState.TRUSTED || now == InstanceState.OFFERED ? InstanceState.QUARANTINED : now);
         return before == InstanceState.TRUSTED || before == InstanceState.OFFERED;

@@ -49,6 +49,9 @@ public interface ReplicaStore {
     /** Makes a replica that a standby process has built continue as one of this store's. */
     default void attach(Replica replica) {}
 
+    /** Leaves the closing of the latest replica to whoever still uses it. */
+    default void forgetLatest() {}
+
     /** Returns the store's version changes. */
     default VersionedReplicas versions() {
         throw new UnsupportedOperationException("this store has a single version");

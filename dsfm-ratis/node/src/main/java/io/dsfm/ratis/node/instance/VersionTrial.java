@@ -54,6 +54,8 @@ public final class VersionTrial {
     private static final long KEEP_NANOS = TimeUnit.MINUTES.toNanos(15);
     /** A trial that makes no headway for this long is stuck, or too slow for the load. */
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** After this long without a step, the phase names the application's method. */
+    private static final long STALL_SECONDS = 5;
     /** Short, because results wait while a standby executes the entries that it has missed. */
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -65,6 +67,7 @@ public final class VersionTrial {
     private final VersionedReplicas copies;
     private final Build target;
     private final Request request;
+    private final Thread thread = Daemons.named("try-version").newThread(this::run);
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private final ReentrantLock executing = new ReentrantLock(true);
 
@@ -114,7 +117,7 @@ public final class VersionTrial {
 
     static VersionTrial start(Instance instance, VersionedReplicas live, int from, Build target, Request request) {
         VersionTrial trial = new VersionTrial(instance, live, from, target, request);
-        Daemons.start("try-version", trial::run);
+        trial.thread.start();
         return trial;
     }
 
@@ -139,7 +142,10 @@ public final class VersionTrial {
 
     /** Returns what the trial is doing. */
     public String phase() {
-        return phase;
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - steppedNanos);
+        return seconds < STALL_SECONDS
+                ? phase
+                : phase + ", for " + seconds + " s in one call: method=" + Fault.methodOnStack(Fault.stackOf(thread));
     }
 
     /** Whether the trial has read or written some of the state, or executed an entry, within the last minute. */

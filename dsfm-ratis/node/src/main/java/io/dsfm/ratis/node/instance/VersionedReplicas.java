@@ -182,8 +182,8 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         }
     }
 
-    /** Leaves the closing of the latest replica's machine to the instance that has taken it. */
-    void forgetLatest() {
+    @Override
+    public void forgetLatest() {
         latest = null;
     }
 

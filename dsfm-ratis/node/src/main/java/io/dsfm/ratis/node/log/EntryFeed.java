@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.log;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.UncommittedTail;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -101,6 +102,7 @@ public final class EntryFeed {
     private volatile long knownLastIndex = UNKNOWN;
 
     private volatile EntryId committed = EntryId.NONE;
+    private volatile Skips skips = Skips.NONE;
 
     /**
      * Creates a closed feed.
@@ -325,7 +327,7 @@ public final class EntryFeed {
                 return NOTHING;
             }
             if (executedIndex >= logOnlyThrough) {
-                return new Next(epoch, NOT_TRUNCATED, recent.after(executedIndex), false);
+                return new Next(epoch, NOT_TRUNCATED, withSkips(recent.after(executedIndex)), false);
             }
             seen = epoch;
             through = lastIndex;
@@ -360,7 +362,20 @@ public final class EntryFeed {
         for (long index = executedIndex + 1; read == null && index <= through; index++) {
             read = log.read(index);
         }
-        return read;
+        return withSkips(read);
+    }
+
+    private @Nullable InputBatch withSkips(@Nullable InputBatch batch) {
+        return batch == null ? null : skips.apply(batch);
+    }
+
+    /** The inputs that are held or skipped. Every entry that the feed returns includes its skips. */
+    public Skips skips() {
+        return skips;
+    }
+
+    public void skips(Skips changed) {
+        skips = changed;
     }
 
     /** Returns the pins of the readers that use {@link #read}. */

@@ -128,8 +128,13 @@ final class Arbitration implements ArbiterEffects {
                 taken += run.size() - 1;
                 // An instance restored from a snapshot repeats earlier outcomes.
                 long from = Math.max(run.firstPosition(), arbiter.offeredPosition(instance.ordinal()) + 1);
-                if (from <= run.lastPosition()) {
-                    arbiter.offer(instance.ordinal(), run.slice(from, run.lastPosition()), nowNanos);
+                long forbidden = feed.skips().firstForbidden(run);
+                long through = forbidden == 0 ? run.lastPosition() : forbidden - 1;
+                if (from <= through) {
+                    arbiter.offer(instance.ordinal(), run.slice(from, through), nowNanos);
+                }
+                if (forbidden != 0) {
+                    arbiter.onUntrusted(instance.ordinal(), QuarantineReason.SKIPPED);
                 }
             }
         }
@@ -237,6 +242,10 @@ final class Arbitration implements ArbiterEffects {
 
     long comparedPosition() {
         return arbiter.comparedPosition();
+    }
+
+    long highestPosition() {
+        return arbiter.highestPosition();
     }
 
     long decidedPosition() {

@@ -379,6 +379,11 @@ public final class Execution implements InstanceListener {
         return false;
     }
 
+    /** Whether the node has trusted instances, and all of them are stuck in a call. */
+    public boolean isStalled() {
+        return isFit() && instances.stream().allMatch(instance -> !instance.isTrusted() || instance.fault() != null);
+    }
+
     /** The highest index that a trusted instance has executed, excluding truncated entries. */
     public long executedOfLog() {
         long most = 0;

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.StallWatch.AbandonedQueryException;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.List;
@@ -29,6 +30,7 @@ final class Queries {
     private final LongSupplier readIndex;
     private final ToLongFunction<Instance> offeredPosition;
     private final PendingQueries held;
+    private final QueryBans bans;
     private final Executor releaseCycle;
 
     /**
@@ -46,12 +48,14 @@ final class Queries {
             LongSupplier readIndex,
             ToLongFunction<Instance> offeredPosition,
             PendingQueries held,
+            QueryBans bans,
             Executor releaseCycle) {
         this.instances = instances;
         this.feed = feed;
         this.readIndex = readIndex;
         this.offeredPosition = offeredPosition;
         this.held = held;
+        this.bans = bans;
         this.releaseCycle = releaseCycle;
     }
 
@@ -64,6 +68,10 @@ final class Queries {
         }
         PendingQueries.Held begun = held.begin(reply);
         asked.execute(readIndex.getAsLong(), replica -> {
+                    String ban = bans.refusal(asked, query); // only now: it may have queued behind its twin
+                    if (ban != null) {
+                        throw new RefusedException(RefusalReason.FAILED, ban);
+                    }
                     requireHealthy(asked, replica);
                     byte[] answer = replica.query(query);
                     long index = replica.lastIndex();
@@ -72,7 +80,11 @@ final class Queries {
                     return index;
                 })
                 .whenComplete((index, failure) -> {
-                    if (failure != null) {
+                    if (failure instanceof AbandonedQueryException abandoned) {
+                        bans.onAbandoned(asked, query, abandoned::isRunning);
+                        Throwable refused = new RefusedException(RefusalReason.FAILED, abandoned.getMessage());
+                        releaseCycle.execute(() -> held.onFailed(begun, refused));
+                    } else if (failure != null) {
                         // A retry goes to another instance.
                         Throwable reported = failure instanceof MachineLostException
                                 ? new RefusedException(RefusalReason.BUSY, "the queried instance was lost: " + asked)

@@ -65,6 +65,7 @@ public final class ReleaseAgent {
     private final DutyThread duty;
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
     private final PendingQueries pendingQueries = new PendingQueries();
+    private final QueryBans queryBans;
     private final Queries queries;
 
     private volatile Runnable afterwards = () -> {};
@@ -129,8 +130,15 @@ public final class ReleaseAgent {
                 this::drain,
                 () -> IDLE_NANOS,
                 e -> fatal.onFatal("the release thread failed: " + e.getMessage(), e));
+        this.queryBans = new QueryBans(nanoClock);
         this.queries = new Queries(
-                this.instances, feed, this::readIndex, arbitration::offeredBy, pendingQueries, this::atNextTurn);
+                this.instances,
+                feed,
+                this::readIndex,
+                arbitration::offeredBy,
+                pendingQueries,
+                queryBans,
+                this::atNextTurn);
     }
 
     /** Starts the thread. While this node leads, each {@link #drain} ends by calling {@code afterDrain}. */
@@ -413,6 +421,15 @@ public final class ReleaseAgent {
     /** Each instance's arbitration statistics. */
     public CompletableFuture<List<InstanceScore>> scores() {
         return ask(arbitration::scores);
+    }
+
+    /** The last position that is decided, or that a trusted instance has offered. */
+    CompletableFuture<Long> highestPosition() {
+        return ask(arbitration::highestPosition);
+    }
+
+    public QueryBans queryBans() {
+        return queryBans;
     }
 
     /** The exchange with other nodes about fallbacks. */

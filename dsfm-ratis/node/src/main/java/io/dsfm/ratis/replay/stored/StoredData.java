@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DataIdentity;
+import io.dsfm.ratis.node.log.SkipFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import java.io.Closeable;
 import java.io.IOException;
@@ -52,7 +53,11 @@ public final class StoredData implements Closeable {
                 // List the snapshots first. The log then connects to at least one of them, even after a concurrent
                 // purge.
                 List<StoredSnapshot> snapshots = snapshots(storage);
-                return new StoredData(directory, identity, snapshots, StoredLog.open(storage.resolve("current")));
+                return new StoredData(
+                        directory,
+                        identity,
+                        snapshots,
+                        StoredLog.open(storage.resolve("current"), SkipFile.read(storage)));
             } catch (NoSuchFileException e) {
                 if (attempt == OPEN_ATTEMPTS) {
                     throw e;

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.segment.DamagedSegmentException;
 import io.dsfm.ratis.segment.OpenSegments;
 import io.dsfm.ratis.segment.SegmentFile.SegmentEnd;
@@ -24,9 +25,11 @@ public final class StoredLog implements Closeable {
     public static final long BEGINNING = 0;
 
     private final OpenSegments segments;
+    private final Skips skips;
 
-    private StoredLog(OpenSegments segments) {
+    private StoredLog(OpenSegments segments, Skips skips) {
         this.segments = segments;
+        this.skips = skips;
     }
 
     /** Receives the inputs of entries. */
@@ -41,8 +44,8 @@ public final class StoredLog implements Closeable {
      *
      * @throws java.nio.file.NoSuchFileException if the node has renamed or deleted one meanwhile
      */
-    static StoredLog open(Path directory) throws IOException {
-        return new StoredLog(OpenSegments.in(directory));
+    static StoredLog open(Path directory, Skips skips) throws IOException {
+        return new StoredLog(OpenSegments.in(directory), skips);
     }
 
     /** Whether the log has no files. */
@@ -101,7 +104,7 @@ public final class StoredLog implements Closeable {
         } catch (IllegalArgumentException e) {
             throw StoredData.damaged(segments.lastRead(), String.valueOf(e.getMessage()));
         }
-        return reader.onBatch(batch);
+        return reader.onBatch(skips.apply(batch));
     }
 
     @Override

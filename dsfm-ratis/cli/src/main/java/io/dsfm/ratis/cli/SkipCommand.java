@@ -1,0 +1,178 @@
+package io.dsfm.ratis.cli;
+
+import io.dsfm.ratis.proto.InstanceFault;
+import io.dsfm.ratis.proto.InstanceStatus;
+import io.dsfm.ratis.proto.MemberStatus;
+import io.dsfm.ratis.proto.SkipRequest;
+import io.dsfm.ratis.proto.SkipStep;
+import io.dsfm.ratis.proto.SkippedInput;
+import io.dsfm.ratis.proto.Status;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code dsfm skip}: skips one input on all nodes. The command coordinates a two-phase commit, since the group may have
+ * no leader. All of its state is on the nodes, so a repetition continues where it stopped.
+ */
+@Command(
+        name = "skip",
+        description = {
+            "Skips an input or timer on which the state machine hangs or throws, on all nodes.",
+            "Every stuck instance is restored from its latest snapshot and replays the log without the input. The input's caller gets an error, and its sequence passes to the next input. Stop the caller first if it would send the input again.",
+            "The group needs no leader, but every voter must answer. Nothing changes if any node may have released a result for the input. Repeat the command if it is interrupted."
+        })
+final class SkipCommand extends GroupCommand {
+
+    @Option(
+            names = "--sequence",
+            required = true,
+            paramLabel = "N",
+            description = "The sequence at which 'dsfm status' shows the instances to be stuck.")
+    private long sequence;
+
+    @Option(
+            names = "--input",
+            paramLabel = "ID",
+            description = "Chooses among several inputs that have had this sequence. The command lists their ids.")
+    private @Nullable String inputId;
+
+    @Override
+    public Integer call() throws Exception {
+        List<NodeAnswer<Status>> answers =
+                NodeRequests.glanceAtAll(NodeRequests.members(group), group, group.deadline());
+        GroupIds.requireOne(answers);
+        List<NodeAnswer<Status>> reachable =
+                answers.stream().filter(answer -> answer.value() != null).toList();
+        if (reachable.isEmpty()) {
+            throw NodeRequests.noneReachable(answers);
+        }
+        List<Status> statuses = reachable.stream().map(NodeAnswer::value).toList();
+        List<NodeAddress> nodes = reachable.stream().map(NodeAnswer::address).toList();
+        SkippedInput input = choose(statuses);
+        if (isFinal(statuses, input)) {
+            ask(nodes, SkipStep.CHECK_INPUT, input); // for the permission
+            print("the input was already skipped: " + describe(input));
+            return ExitCode.OK.code(); // the nodes tell each other
+        }
+        requireVoters(statuses);
+        List<String> objections = objections(nodes, SkipStep.CHECK_INPUT, input);
+        if (objections.isEmpty()) {
+            objections = objections(nodes, SkipStep.HOLD_INPUT, input);
+        }
+        if (!objections.isEmpty()) {
+            objections(nodes, SkipStep.CANCEL_HOLD, input);
+            throw new CommandException(
+                    ExitCode.FAILED,
+                    "nothing was skipped, because the input may have a result: " + String.join("; ", objections));
+        }
+        objections(nodes, SkipStep.SKIP_INPUT, input);
+        print("skipped the input: " + describe(input) + "; the stuck instances are being restored");
+        return ExitCode.OK.code();
+    }
+
+    /** Finds the input among those that instances are stuck on, and those of earlier runs of this command. */
+    private SkippedInput choose(List<Status> statuses) throws CommandException {
+        Set<SkippedInput> known = new LinkedHashSet<>();
+        for (Status status : statuses) {
+            status.getSkippedInputsList()
+                    .forEach(input -> known.add(input.toBuilder().clearSkipped().build()));
+            status.getInstancesList().stream()
+                    .map(InstanceStatus::getStuck)
+                    .filter(fault ->
+                            fault.getCall().equals("input") || fault.getCall().equals("timer"))
+                    .forEach(fault -> known.add(inputOf(fault)));
+        }
+        List<SkippedInput> found = known.stream()
+                .filter(input -> input.getSequence() == sequence)
+                .filter(input -> inputId == null || inputId.equals(id(input)))
+                .toList();
+        if (found.size() == 1) {
+            return found.get(0);
+        }
+        String list = (found.isEmpty() ? known : found)
+                .stream()
+                        .map(input -> describe(input) + (isFinal(statuses, input) ? " (already skipped)" : " (stuck)"))
+                        .collect(Collectors.joining("; "));
+        throw new CommandException(
+                ExitCode.FAILED,
+                found.isEmpty()
+                        ? "nothing was skipped, because no instance has thrown on that input, or been in it for"
+                                + " arbiter.stall: sequence=" + sequence + (list.isEmpty() ? "" : "; found: " + list)
+                        : "nothing was skipped, because several inputs have had this sequence; choose one with --input: "
+                                + list);
+    }
+
+    private static SkippedInput inputOf(InstanceFault fault) {
+        return SkippedInput.newBuilder()
+                .setTerm(fault.getTerm())
+                .setIndex(fault.getIndex())
+                .setPosition(fault.getPosition())
+                .setSequence(fault.getSequence())
+                .build();
+    }
+
+    private static boolean isFinal(List<Status> statuses, SkippedInput input) {
+        SkippedInput skipped = input.toBuilder().setSkipped(true).build();
+        return statuses.stream()
+                .anyMatch(status -> status.getSkippedInputsList().contains(skipped));
+    }
+
+    /** Any node's view of the voters counts, because a change of members may be in progress. */
+    private static void requireVoters(List<Status> statuses) throws CommandException {
+        Set<String> missing = statuses.stream()
+                .flatMap(status -> status.getMembersList().stream())
+                .filter(MemberStatus::getVotes)
+                .map(MemberStatus::getNode)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        statuses.forEach(status -> missing.remove(status.getNode()));
+        if (!missing.isEmpty()) {
+            throw new CommandException(
+                    ExitCode.UNREACHABLE,
+                    "nothing was changed, because a voter that does not answer may have released a result: nodes="
+                            + missing + "; start it, and repeat the command");
+        }
+    }
+
+    /** Carries out a step on all nodes, and fails unless each has answered. */
+    private List<String> objections(List<NodeAddress> nodes, SkipStep step, SkippedInput input) throws Exception {
+        List<String> objections = new ArrayList<>();
+        for (NodeAnswer<String> answer : ask(nodes, step, input)) {
+            if (answer.value() == null) {
+                throw new CommandException(
+                        answer.exitCode(),
+                        (step == SkipStep.CHECK_INPUT
+                                        ? "nothing was changed, because a node cannot take part, or runs an older"
+                                                + " version of DSFM: "
+                                        : "the command is not complete, so repeat it: ")
+                                + answer.address() + ": " + answer.reason());
+            }
+            if (!Objects.requireNonNull(answer.value()).isEmpty()) {
+                objections.add(answer.address().node() + ": " + answer.value());
+            }
+        }
+        return objections;
+    }
+
+    private List<NodeAnswer<String>> ask(List<NodeAddress> nodes, SkipStep step, SkippedInput input) throws Exception {
+        SkipRequest request =
+                SkipRequest.newBuilder().setStep(step).setInput(input).build();
+        List<NodeAnswer<String>> answers = NodeRequests.ask(nodes, group, client -> client.skip(request));
+        NodeRequests.requirePermitted(answers);
+        return answers;
+    }
+
+    private static String id(SkippedInput input) {
+        return input.getTerm() + "." + input.getPosition();
+    }
+
+    private static String describe(SkippedInput input) {
+        return "sequence=" + input.getSequence() + ", index=" + input.getIndex() + ", input=" + id(input);
+    }
+}

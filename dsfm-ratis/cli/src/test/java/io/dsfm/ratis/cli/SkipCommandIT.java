@@ -1,0 +1,177 @@
+package io.dsfm.ratis.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfigReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The runbook for a state machine that hangs or throws on every node, with processes that are killed. */
+@Timeout(600)
+final class SkipCommandIT {
+
+    @TempDir
+    private Path folder;
+
+    private EchoGroup group;
+    private final Map<String, Process> nodes = new HashMap<>();
+
+    @Test
+    void aGroupWithoutALeaderSkipsInputsAndTimersAndNothingExecutesThemAgain() throws Exception {
+        try (DsfmProcesses processes = new DsfmProcesses(folder)) {
+            group = new EchoGroup(folder, processes, node -> "127.0.0.1", node -> "arbiter: {stall: 1s}\n");
+            start("n1", "n2", "n3");
+            try (GroupClient client = connect()) {
+                submit(client, "one").get();
+                awaitStatus(3, "trusted +\\d+ +1 ");
+                assertThat(run("skip", "--sequence", "1").err()).contains("nothing was skipped");
+                skipAHangAfterARestart(client);
+                skipAnExceptionThatHasTheSameSequence(client);
+                skipATimer(client);
+            }
+            kill("n1", "n2", "n3");
+            FileTree.delete(group.data("n3"));
+            start("n1", "n2", "n3");
+            String digest = Pattern.compile("trusted +\\d+ +4 +(\\w{16})")
+                    .matcher(awaitStatus(3, "trusted +\\d+ +4 +\\w{16}"))
+                    .results()
+                    .map(match -> match.group(1))
+                    .distinct()
+                    .reduce((one, other) -> "differing digests")
+                    .orElseThrow();
+            assertThat(processes.errors(nodes.get("n3"))).doesNotContain("QUARANTINED");
+
+            String backup = folder.resolve("backup").toString();
+            assertThat(run("backup", backup).exitCode()).isZero();
+            kill("n1", "n2", "n3");
+            assertThat(processes.output("replay", group.data("n3").toString())).contains(digest);
+            try (Stream<Path> files = Files.walk(group.data("n1"))) {
+                Path skips = files.filter(file -> file.endsWith("skipped-inputs"))
+                        .findAny()
+                        .orElseThrow();
+                Files.writeString(skips, Files.readString(skips).replace("position=", "position=1"));
+            }
+            CommandRun damaged = CommandRun.of("verify", group.data("n1").toString());
+            assertThat(damaged.out() + damaged.err()).contains("skipped-inputs (a wrong checksum)");
+            FileTree.delete(group.data("n1"));
+            Files.writeString(
+                    group.config("n1"), Files.readString(group.config("n1")).replace("group: echo", "group: again"));
+            assertThat(processes.output(
+                            "restore", backup, "--config", group.config("n1").toString()))
+                    .contains(digest);
+        }
+    }
+
+    private void skipAHangAfterARestart(GroupClient client) throws Exception {
+        CompletableFuture<Result> poison = submit(client, "hang");
+        assertThat(awaitStatus(3, ": plain stalled in an input: method=EchoProvider\\$Echo.execute, sequence=2"))
+                .contains("    at io.dsfm.ratis.cli.EchoProvider$Echo.execute(");
+        kill("n1", "n2", "n3");
+        start("n1", "n2");
+        awaitStatus(2, ": plain stalled in an input");
+
+        CommandRun withoutN3 = run("skip", "--sequence", "2");
+        assertThat(withoutN3.exitCode()).isEqualTo(ExitCode.UNREACHABLE.code());
+        assertThat(withoutN3.err()).contains("nothing was changed", "[n3]");
+        start("n3");
+        assertThat(awaitStatus(3, ": plain stalled in an input")).doesNotContain("leader, ready", "not complete");
+
+        assertThat(run("skip", "--sequence", "2").out()).startsWith("skipped the input: sequence=2");
+        kill("n2");
+        assertThat(run("skip", "--sequence", "2").out()).contains("already skipped");
+        assertThatThrownBy(poison::get).hasMessageContaining("an operator skipped the request");
+        start("n2");
+        awaitStatus(3, "trusted +\\d+ +1 ");
+    }
+
+    private void skipAnExceptionThatHasTheSameSequence(GroupClient client) throws Exception {
+        CompletableFuture<Result> poison = submit(client, "throw");
+        // The leader may step down before the third node has the entry.
+        awaitStatus(2, ": plain threw in an input: method=EchoProvider\\$Echo.execute, sequence=2.*IllegalState");
+        assertThat(run("status", "--json").out()).contains("\"kind\" : \"threw\"", "\"skipped\" : true");
+
+        String refusal = run("skip", "--sequence", "2").err();
+        assertThat(refusal).contains("choose one with --input", "(already skipped)");
+        String id = refusal.replaceAll("(?s).*input=(\\S+) \\(stuck\\).*", "$1");
+
+        assertThat(run("skip", "--sequence", "2", "--input", id).exitCode()).isZero();
+        assertThatThrownBy(poison::get).hasMessageContaining("an operator skipped the request");
+        assertThat(submit(client, "two").get().sequence()).isEqualTo(2);
+    }
+
+    private void skipATimer(GroupClient client) throws Exception {
+        submit(client, "hang later").get();
+        awaitStatus(2, ": plain stalled in a timer: method=EchoProvider\\$Echo.onTimer, sequence=4");
+
+        assertThat(run("skip", "--sequence", "4").exitCode()).isZero();
+
+        assertThat(submit(client, "four").get().sequence()).isEqualTo(4);
+        awaitStatus(3, "trusted +\\d+ +4 ");
+    }
+
+    private GroupClient connect() throws Exception {
+        NodeConfig config = NodeConfigReader.read(group.config("n1"));
+        return GroupClient.connect(new ClientOptions(
+                config.members().stream().map(NodeConfig.Member::clientAddress).toList(),
+                "echo",
+                1,
+                16,
+                Duration.ofMinutes(3)));
+    }
+
+    private static CompletableFuture<Result> submit(GroupClient client, String text) {
+        return client.submit(text.getBytes(UTF_8));
+    }
+
+    private void start(String... ids) throws Exception {
+        for (String node : ids) {
+            nodes.put(node, group.start(node));
+        }
+    }
+
+    private void kill(String... ids) throws InterruptedException {
+        for (String node : ids) {
+            nodes.get(node).destroyForcibly().waitFor();
+        }
+    }
+
+    /** Waits until {@code dsfm status} has at least this many matches, and returns its output. */
+    private String awaitStatus(int count, String regex) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
+        while (true) {
+            String status = run("status").out();
+            if (Pattern.compile(regex).matcher(status).results().count() >= count) {
+                return status;
+            }
+            assertThat(System.nanoTime() - deadlineNanos)
+                    .as("%d times %s in %s", count, regex, status)
+                    .isNegative();
+            Thread.sleep(200);
+        }
+    }
+
+    private CommandRun run(String... command) {
+        List<String> all = new ArrayList<>(List.of(command));
+        all.addAll(List.of("--config", group.config("n1").toString(), "--deadline", "30s"));
+        return CommandRun.of(all.toArray(String[]::new));
+    }
+}

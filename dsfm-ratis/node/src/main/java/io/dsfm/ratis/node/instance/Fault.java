@@ -1,0 +1,128 @@
+package io.dsfm.ratis.node.instance;
+
+import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.proto.InstanceFault;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A call that a state machine has failed or not finished, and where in the application that happened.
+ *
+ * @param cause the exception, or one that has the stack of a stalled thread
+ */
+public record Fault(Kind kind, MachineCall call, Throwable cause) {
+
+    private static final int FRAMES_MAX = 24;
+    private static final Pattern METHOD = Pattern.compile("\\bmethod=([\\w.$]{1,100})");
+    private static final Pattern NOT_APPLICATION = Pattern.compile(
+            "(java|jdk|sun|com\\.google\\.protobuf"
+                    + "|io\\.dsfm\\.(service|shaded|ratis\\.(core|host|jar|thread|version|node\\.(instance|release|remote))))\\.");
+
+    /** What went wrong. */
+    public enum Kind {
+        /** The call has lasted for {@code arbiter.stall}. */
+        STALLED("stalled in"),
+        /** The call threw, which stopped the instance. */
+        THREW("threw in"),
+        /** The host process exited or was killed during the call. */
+        LOST("lost its process in"),
+        /** The call was undone, and has a fallback output. */
+        FAILED("failed on");
+
+        private final String phrase;
+
+        Kind(String phrase) {
+            this.phrase = phrase;
+        }
+    }
+
+    /** Returns an exception that has a thread's current stack. */
+    static Throwable stackOf(Thread thread) {
+        Throwable stack = new Throwable("the stack of " + thread.getName());
+        stack.setStackTrace(thread.getStackTrace());
+        return stack;
+    }
+
+    /** The method that the cause's message names or, failing that, the application's outermost method on the stack. */
+    public String method() {
+        Matcher named = METHOD.matcher(String.valueOf(cause.getMessage()));
+        return named.find() ? named.group(1) : methodOnStack(cause);
+    }
+
+    static String methodOnStack(Throwable cause) {
+        List<String> frames = frames(cause);
+        int outermost = outermost(frames);
+        if (outermost < 0) {
+            return "unknown";
+        }
+        String name = frames.get(outermost).replaceFirst("\\(.*", "");
+        return name.substring(name.lastIndexOf('.', name.lastIndexOf('.') - 1) + 1);
+    }
+
+    /** The frames from the innermost to the application's outermost. The middle of a long stack is left out. */
+    public List<String> stack() {
+        List<String> frames = frames(cause);
+        int outermost = outermost(frames);
+        List<String> shown = new ArrayList<>(outermost < 0 ? frames : frames.subList(0, outermost + 1));
+        if (shown.size() > FRAMES_MAX) {
+            shown.subList(FRAMES_MAX / 2, shown.size() - FRAMES_MAX / 2).clear();
+            shown.add(FRAMES_MAX / 2, "...");
+        }
+        return shown;
+    }
+
+    /** A host process sends its frames as part of the message. */
+    private static List<String> frames(Throwable cause) {
+        List<String> remote = String.valueOf(cause.getMessage())
+                .lines()
+                .filter(line -> line.startsWith("\tat "))
+                .map(line -> line.substring(4))
+                .toList();
+        Stream<String> frames =
+                remote.isEmpty() ? Arrays.stream(cause.getStackTrace()).map(String::valueOf) : remote.stream();
+        return frames.filter(frame -> !frame.contains("/0x")) // the hidden classes of lambdas and method handles
+                .map(frame -> frame.replaceFirst("^[^(]*/", "")) // the class loader and the module
+                .toList();
+    }
+
+    private static int outermost(List<String> frames) {
+        int at = frames.size() - 1;
+        while (at >= 0 && NOT_APPLICATION.matcher(frames.get(at)).lookingAt()) {
+            at--;
+        }
+        return at;
+    }
+
+    /** Omits the exception's message, which may hold the application's data. */
+    public InstanceFault toStatus() {
+        return InstanceFault.newBuilder()
+                .setKind(lowerCase(kind))
+                .setCall(lowerCase(call.kind()))
+                .setMethod(method())
+                .setSequence(call.sequence())
+                .setTerm(call.term())
+                .setIndex(call.index())
+                .setPosition(call.position())
+                .setCause(kind == Kind.STALLED ? "" : cause.getClass().getName())
+                .addAllStack(stack())
+                .setDescription(toString())
+                .build();
+    }
+
+    private static String lowerCase(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** For example, {@code stalled in an input: method=Ledger.open, sequence=7, index=12}. */
+    @Override
+    public String toString() {
+        return kind.phrase + (call.kind() == MachineCall.Kind.INPUT ? " an " : " a ") + lowerCase(call.kind())
+                + ": method=" + method() + (call.isSkippable() ? ", sequence=" : ", afterSequence=") + call.sequence()
+                + ", index=" + call.index();
+    }
+}

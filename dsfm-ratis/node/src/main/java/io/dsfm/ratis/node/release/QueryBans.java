@@ -1,0 +1,95 @@
+package io.dsfm.ratis.node.release;
+
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.version.OutputText;
+import io.dsfm.statemachine.Digest64;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses queries like those that were abandoned, on this node or another. Each attempt would stop results until its
+ * deadline, cost a rebuild, and might leave another thread spinning. A ban ends with the application's version, or some
+ * minutes after the query's thread has.
+ *
+ * <p>Threading: any thread.
+ */
+public final class QueryBans {
+
+    /** This many different abandoned queries ban their whole type, so that varying an argument does not evade a ban. */
+    static final int PER_TYPE_MAX = 3;
+
+    static final long BAN_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final Map<Ban, Long> renewedNanos = new ConcurrentHashMap<>();
+    /** The queries that this node has abandoned, and whether each still occupies a thread. */
+    private final Map<Ban, BooleanSupplier> own = new ConcurrentHashMap<>();
+
+    private final LongSupplier nanoClock;
+
+    /** The digests of a query and of its type. Both include the application's version. */
+    public record Ban(long query, long type) {}
+
+    QueryBans(LongSupplier nanoClock) {
+        this.nanoClock = nanoClock;
+    }
+
+    void onAbandoned(Instance instance, byte[] query, BooleanSupplier isRunning) {
+        Ban ban = of(instance, query);
+        renew(ban);
+        own.put(ban, isRunning);
+    }
+
+    /** Starts or extends a ban. */
+    public void renew(Ban ban) {
+        renewedNanos.put(ban, nanoClock.getAsLong());
+    }
+
+    /** Renews this node's own bans whose thread was alive at the last call, and returns them for the other nodes. */
+    public List<Ban> renewOwn() {
+        List<Ban> bans = List.copyOf(own.keySet());
+        for (Ban ban : bans) {
+            renew(ban);
+            own.computeIfPresent(ban, (same, isRunning) -> isRunning.getAsBoolean() ? isRunning : null);
+        }
+        return bans;
+    }
+
+    /** Returns why the query is refused, or null. */
+    @Nullable
+    String refusal(Instance instance, byte[] query) {
+        if (renewedNanos.isEmpty()) {
+            return null;
+        }
+        long nowNanos = nanoClock.getAsLong();
+        renewedNanos.values().removeIf(nanos -> nowNanos - nanos > BAN_NANOS);
+        Ban asked = of(instance, query);
+        if (renewedNanos.containsKey(asked)) {
+            return "the query is refused, because it has exceeded its deadline before and was abandoned";
+        }
+        long similar = renewedNanos.keySet().stream()
+                .filter(ban -> ban.type == asked.type)
+                .count();
+        return similar < PER_TYPE_MAX
+                ? null
+                : "the query is refused, because " + similar + " of its type have exceeded their deadline and were"
+                        + " abandoned: type=" + type(instance, query);
+    }
+
+    private static Ban of(Instance instance, byte[] query) {
+        long version = Digest64.mix(instance.progress().version());
+        byte[] type = type(instance, query).getBytes(StandardCharsets.UTF_8);
+        return new Ban(
+                Digest64.append(version, query, 0, query.length), Digest64.append(version, type, 0, type.length));
+    }
+
+    private static String type(Instance instance, byte[] query) {
+        return OutputText.inputType(ByteBuffer.wrap(query).asReadOnlyBuffer(), OutputText.format(instance.provider()));
+    }
+}

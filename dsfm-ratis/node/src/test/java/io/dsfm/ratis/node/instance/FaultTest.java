@@ -1,0 +1,61 @@
+package io.dsfm.ratis.node.instance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.MachineCall;
+import java.util.Collections;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** How a fault names the application's method and stack. */
+final class FaultTest {
+
+    private static final MachineCall CALL = new MachineCall(MachineCall.Kind.INPUT, 1, 12, 9, 7);
+
+    private static Fault fault(String message, int regexFrames) {
+        Throwable cause = new IllegalStateException(message);
+        cause.setStackTrace(Stream.concat(
+                        Collections.nCopies(regexFrames, "java.util.regex.Pattern$Loop.match").stream(),
+                        Stream.of(
+                                "com.example.Names.check",
+                                "com.example.Ledger.open",
+                                "io.dsfm.service.runtime.Dispatcher.call",
+                                "io.dsfm.ratis.core.MachineSlot.execute",
+                                "java.lang.Thread.run"))
+                .map(name -> new StackTraceElement(
+                        "app",
+                        null,
+                        null,
+                        name.substring(0, name.lastIndexOf('.')),
+                        name.substring(name.lastIndexOf('.') + 1),
+                        "A.java",
+                        1))
+                .toArray(StackTraceElement[]::new));
+        return new Fault(Fault.Kind.STALLED, CALL, cause);
+    }
+
+    @Test
+    void theMethodIsTheOneInTheMessageOrElseTheApplicationsOutermost() {
+        assertThat(fault("too much work: method=Open, steps=9", 0).method()).isEqualTo("Open");
+        assertThat(fault("no name", 1)).hasToString("stalled in an input: method=Ledger.open, sequence=7, index=12");
+    }
+
+    @Test
+    void aLongStackKeepsBothEnds() {
+        assertThat(fault("", 1_000).stack())
+                .hasSize(25)
+                .startsWith("java.util.regex.Pattern$Loop.match(A.java:1)")
+                .contains("...")
+                .endsWith("com.example.Names.check(A.java:1)", "com.example.Ledger.open(A.java:1)");
+    }
+
+    @Test
+    void theFramesOfAHostProcessReplaceThoseOfTheNode() {
+        Fault remote = fault(
+                "boom\n\tat app//com.example.Book.execute(Book.java:3)\n\tat io.dsfm.ratis.host.Host.run(Host.java:1)",
+                0);
+
+        assertThat(remote.method()).isEqualTo("Book.execute");
+        assertThat(remote.stack()).containsExactly("com.example.Book.execute(Book.java:3)");
+    }
+}
