@@ -114,7 +114,12 @@ final class LauncherTest {
         for (String command : List.of("node", "prepare", "replay data", "submit demo", "-v node", "node --help")) {
             assertThat(dsfm(Map.of(), command.split(" ", -1)).out).as(command).contains("<-cp><" + lib + "/*>");
         }
-        for (String command : List.of("demo", "bench --quick", "-v demo", "--help")) {
+        for (String command : List.of("demo", "-v demo")) {
+            assertThat(dsfm(Map.of(), command.split(" ", -1)).out)
+                    .as(command)
+                    .contains("<-cp><" + lib + "/*:" + lib + "/lab/*:" + lib + "/api/*>");
+        }
+        for (String command : List.of("bench --quick", "--help")) {
             assertThat(dsfm(Map.of(), command.split(" ", -1)).out)
                     .as(command)
                     .contains("<-cp><" + lib + "/*:" + lib + "/lab/*>");

@@ -63,6 +63,7 @@ final class OutdatedConfigTest {
 
         assertThat(succeed("submit --hex 01")).startsWith("1\t");
         assertThat(succeed("query --hex 00")).isEqualTo("31");
+        await("query --hex --from n3 00"); // the learner has heard from the leader
         assertThat(succeed("query --hex --from n3 00")).isIn("30", "31");
         assertThat(succeed("tail --hex --source leader --from 1 --count 1")).startsWith("1 ");
         assertThat(succeed("member promote n3")).isEqualTo("n3 is now a voter");
@@ -98,6 +99,7 @@ final class OutdatedConfigTest {
         start(1);
         file = directory.resolve("n1.yaml");
         succeed("submit --hex 01");
+        await("status --self");
         String good = Files.readString(file);
 
         for (String bad : List.of(
@@ -127,6 +129,12 @@ final class OutdatedConfigTest {
         assertThat(run.exitCode()).as("%s: %s", line, run.err()).isZero();
         covered.add(line.replaceFirst("^member ", "").replaceFirst(" .*", ""));
         return run.out().strip();
+    }
+
+    private void await(String line) throws InterruptedException {
+        while (run(line).exitCode() != 0) {
+            Thread.sleep(20);
+        }
     }
 
     private CommandRun run(String line) {
