@@ -90,7 +90,21 @@ public final class Changes {
         parts.add(was.getOutputType());
         MethodDescriptor now = later.method(was.getName());
         if (now == null) {
-            add(NOTICE, "method " + was.getName() + " is removed, so its calls will fail");
+            later.service().getMethods().stream()
+                    .filter(other -> earlier.method(other.getName()) == null
+                            && other.getInputType()
+                                    .getFullName()
+                                    .equals(was.getInputType().getFullName())
+                            && other.getOutputType()
+                                    .getFullName()
+                                    .equals(was.getOutputType().getFullName()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            heir -> add(
+                                    BREAKING,
+                                    "method " + was.getName() + " is renamed to " + heir.getName()
+                                            + ", so its calls would fail"),
+                            () -> add(NOTICE, "method " + was.getName() + " is removed, so its calls will fail"));
         } else if (Schema.isQuery(was) != Schema.isQuery(now)) {
             add(
                     BREAKING,
@@ -100,7 +114,7 @@ public final class Changes {
     }
 
     private void message(Descriptor was) {
-        Impact ofRename = parts.contains(was) ? NOTICE : BREAKING;
+        Impact ofRename = parts.contains(was) && was.getContainingType() != null ? NOTICE : BREAKING;
         String name = earlier.eventName(was);
         Descriptor now = later.message(was.getFullName());
         if (now == null) {
@@ -109,7 +123,7 @@ public final class Changes {
                     .map(Descriptor::getFullName)
                     .toList();
             if (heirs.isEmpty()) {
-                add(NOTICE, "message " + was.getFullName() + " is removed, so consumers will get no more such events");
+                removed(was, ofRename);
             } else {
                 add(
                         ofRename,
@@ -125,6 +139,22 @@ public final class Changes {
                             + " instead of " + name + ", because of another message named " + was.getName());
         }
         was.getFields().forEach(field -> field(field, now));
+    }
+
+    /** A new message with the same fields is taken for the removed one under another name. */
+    private void removed(Descriptor was, Impact ofRename) {
+        String subject = "message " + was.getFullName();
+        later.messages().stream()
+                .filter(type -> earlier.message(type.getFullName()) == null
+                        && !was.getFields().isEmpty()
+                        && type.toProto().getFieldList().equals(was.toProto().getFieldList()))
+                .findFirst()
+                .ifPresentOrElse(
+                        heir -> add(
+                                ofRename,
+                                subject + " is renamed to " + heir.getName()
+                                        + ", so subscribers that filter by it would miss events"),
+                        () -> add(NOTICE, subject + " is removed, so consumers will get no more such events"));
     }
 
     private void field(FieldDescriptor was, Descriptor type) {

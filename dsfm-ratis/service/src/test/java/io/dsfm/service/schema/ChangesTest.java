@@ -53,8 +53,10 @@ final class ChangesTest {
             'Spare'         | 'Spare' nested_type { name: 'Placed' }         | BREAKING events of p.Order.Placed are exported with the type p.Order.Placed instead of Placed
             nested_type { name: 'Placed' } | } message_type { name: 'Placed' | BREAKING event type Placed was p.Order.Placed, and is now p.Placed
             'Spare'         | 'Spare' nested_type { name: 'Part' }           | NOTICE events of p.Request.Part are exported
-            'Pay'           | 'Send'                                         | NOTICE method Pay is removed
-            'Paid'          | 'Settled'                                      | NOTICE message p.Paid is removed
+            'Pay'           | 'Send'                                         | BREAKING method Pay is renamed to Send
+            'Pay' input_type: 'Request' | 'Send' input_type: 'Spare'         | NOTICE method Pay is removed
+            'Paid'          | 'Settled'                                      | BREAKING message p.Paid is renamed to Settled
+            'Spare'         | 'Other'                                        | NOTICE message p.Spare is removed
             field { name: 'sum_due' | reserved_name: 'sum_due' field { name: 'sum' | NOTICE field p.Paid.sum_due is renamed to sum
             'sum_due' number: 1 | 'other' number: 3                          | NOTICE field p.Paid.sum_due is removed
             'CARD' number: 1 | 'CHECK' number: 2                             | NOTICE value CARD of enum p.Kind is removed
