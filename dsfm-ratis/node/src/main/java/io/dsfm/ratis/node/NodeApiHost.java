@@ -102,6 +102,10 @@ final class NodeApiHost implements ApiHost {
                             if (index == 0 && !isReady()) {
                                 throw new IllegalStateException("the node has not caught up");
                             }
+                            if (index != 0 && parts.archive.spans().at(index) == VersionSpans.UNKNOWN) {
+                                throw new IllegalStateException(
+                                        "the node does not know which version executed the key");
+                            }
                             return index;
                         });
     }

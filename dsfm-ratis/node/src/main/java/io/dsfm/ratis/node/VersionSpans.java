@@ -112,9 +112,10 @@ final class VersionSpans {
         return span == null || index > throughIndex ? UNKNOWN : span.getValue();
     }
 
-    /** Whether a version other than this one is known to have executed entries. */
+    /** Whether a version other than this one has, or may have, executed entries. */
     synchronized boolean hasOtherThan(int version) {
-        return spans.values().stream().anyMatch(each -> each != version && each != UNKNOWN);
+        return !spans.isEmpty() && spans.firstKey() > 0
+                || spans.values().stream().anyMatch(each -> each != version);
     }
 
     synchronized VersionHistory.Builder describe() {
