@@ -1,5 +1,7 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.proto.InstanceFault;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberStatus;
@@ -12,6 +14,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,9 +33,11 @@ import picocli.CommandLine.Option;
         description = {
             "Skips an input or timer on which the state machine hangs or throws, on all nodes.",
             "Every stuck instance is restored from its latest snapshot and replays the log without the input. The input's caller gets an error, and its sequence passes to the next input. Stop the caller first if it would send the input again.",
-            "The group needs no leader, but every voter must answer. Nothing changes if any node may have released a result for the input. Repeat the command if it is interrupted."
+            "The group needs no leader, but every voter must answer. Nothing changes if a node that answers may have released a result for the input. Repeat the command if it is interrupted."
         })
 final class SkipCommand extends GroupCommand {
+
+    private static final long RETRY_MILLIS = 100;
 
     @Option(
             names = "--sequence",
@@ -74,6 +83,11 @@ final class SkipCommand extends GroupCommand {
         }
         objections(nodes, SkipStep.SKIP_INPUT, input);
         print("skipped the input: " + describe(input) + "; the stuck instances are being restored");
+        Set<String> absent = absent(statuses, member -> true);
+        if (!absent.isEmpty()) {
+            print("these members did not answer, and would stream a result if they can execute the input: nodes="
+                    + absent + "; start them with their old jar, or with an empty data directory");
+        }
         return ExitCode.OK.code();
     }
 
@@ -124,14 +138,19 @@ final class SkipCommand extends GroupCommand {
                 .anyMatch(status -> status.getSkippedInputsList().contains(skipped));
     }
 
-    /** Any node's view of the voters counts, because a change of members may be in progress. */
-    private static void requireVoters(List<Status> statuses) throws CommandException {
-        Set<String> missing = statuses.stream()
+    private static Set<String> absent(List<Status> statuses, Predicate<MemberStatus> counts) {
+        Set<String> absent = statuses.stream()
                 .flatMap(status -> status.getMembersList().stream())
-                .filter(MemberStatus::getVotes)
+                .filter(counts)
                 .map(MemberStatus::getNode)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
-        statuses.forEach(status -> missing.remove(status.getNode()));
+        statuses.forEach(status -> absent.remove(status.getNode()));
+        return absent;
+    }
+
+    /** Any node's view of the voters counts, because a change of members may be in progress. */
+    private static void requireVoters(List<Status> statuses) throws CommandException {
+        Set<String> missing = absent(statuses, MemberStatus::getVotes);
         if (!missing.isEmpty()) {
             throw new CommandException(
                     ExitCode.UNREACHABLE,
@@ -163,9 +182,24 @@ final class SkipCommand extends GroupCommand {
     private List<NodeAnswer<String>> ask(List<NodeAddress> nodes, SkipStep step, SkippedInput input) throws Exception {
         SkipRequest request =
                 SkipRequest.newBuilder().setStep(step).setInput(input).build();
-        List<NodeAnswer<String>> answers = NodeRequests.ask(nodes, group, client -> client.skip(request));
+        long endNanos = System.nanoTime() + group.deadline().toNanos() / 2;
+        List<NodeAnswer<String>> answers = NodeRequests.ask(nodes, group, client -> send(client, request, endNanos));
         NodeRequests.requirePermitted(answers);
         return answers;
+    }
+
+    /** Waits for a node that has not become stuck yet. */
+    private static CompletableFuture<String> send(NodeClient client, SkipRequest request, long endNanos) {
+        return client.skip(request).exceptionallyCompose(failure -> {
+            Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+            boolean isBusy =
+                    cause instanceof RefusedException refused && refused.reason() == RefusedException.Reason.OVERLOADED;
+            if (!isBusy || System.nanoTime() - endNanos > 0) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            Executor later = CompletableFuture.delayedExecutor(RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            return CompletableFuture.runAsync(() -> {}, later).thenCompose(done -> send(client, request, endNanos));
+        });
     }
 
     private static String id(SkippedInput input) {

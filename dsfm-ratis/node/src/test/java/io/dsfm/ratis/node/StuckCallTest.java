@@ -205,6 +205,45 @@ final class StuckCallTest {
     }
 
     @Test
+    void anotherVariantAnswersAQueryThatHasBeenAbandoned() throws Exception {
+        try (TestGroup group = group("plain+other");
+                GroupClient client = group.client()) {
+            get(client.submit(input("one")));
+            group.digestsAt(1); // so that the first instance is asked
+
+            assertThat(ByteBuffer.wrap(get(client.query(input("wait")))).getLong())
+                    .isEqualTo(1);
+
+            assertThat(stuck).hasSize(1);
+            releaseAbandonedThreads();
+        }
+    }
+
+    @Test
+    void aNodeThatIsNotStuckYetRefusesToHoldTheInput() throws Exception {
+        try (TestGroup group = group("plain", "plain", "plain");
+                GroupClient client = group.client()) {
+            get(client.submit(input("one")));
+            group.awaitCaughtUp();
+            String leader = group.awaitLeader();
+            String slow = NODES.stream()
+                    .filter(node -> !node.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            group.node(slow).parts().execution.instances().get(0).pause();
+            client.submit(input("wait"));
+            InstanceFault stall = awaitStuck(group, leader);
+            eventually("it has the entry", () -> group.status(slow).getLastLogIndex() >= stall.getIndex());
+
+            assertThatThrownBy(() -> skip(group, slow, SkipStep.HOLD_INPUT, stall))
+                    .hasMessageContaining("may still finish");
+
+            group.node(slow).parts().execution.instances().get(0).resume();
+            gate.complete(null);
+        }
+    }
+
+    @Test
     void aSingleNodeHealsAndRefusesATypeOfQueryThatKeepsHanging() throws Exception {
         try (TestGroup group = group("plain");
                 GroupClient client = group.client()) {

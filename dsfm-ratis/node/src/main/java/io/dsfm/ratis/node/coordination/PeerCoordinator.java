@@ -196,7 +196,12 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         snapshotPolls = new SnapshotProtocol(network, log, execution, snapshots, followers);
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
-        poison = new PoisonProtocol(network, execution, skips, join::isParticipating);
+        poison = new PoisonProtocol(
+                network,
+                execution,
+                skips,
+                join::isParticipating,
+                () -> members.list().isObserver(node));
         if (join.isParticipating()) {
             appendGate.open();
         }

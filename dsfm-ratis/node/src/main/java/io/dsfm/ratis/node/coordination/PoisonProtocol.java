@@ -32,6 +32,8 @@ final class PoisonProtocol {
     private final SkipAgent skips;
     private final QueryBans bans;
     private final BooleanSupplier hasJoined;
+    /** A query that is too long for an observer holds up nobody else. */
+    private final BooleanSupplier isObserver;
     /** The skips of each connected node. Until this node has joined, they may belong to another group. */
     private final Map<String, Skips> heard = new ConcurrentHashMap<>();
 
@@ -39,7 +41,13 @@ final class PoisonProtocol {
     private List<Skips.Skip> sentSkips = List.of();
     private long ticks;
 
-    PoisonProtocol(PeerNetwork network, Execution execution, SkipAgent skips, BooleanSupplier hasJoined) {
+    PoisonProtocol(
+            PeerNetwork network,
+            Execution execution,
+            SkipAgent skips,
+            BooleanSupplier hasJoined,
+            BooleanSupplier isObserver) {
+        this.isObserver = isObserver;
         this.hasJoined = hasJoined;
         this.network = network;
         this.skips = skips;
@@ -63,7 +71,7 @@ final class PoisonProtocol {
 
     /** The layout is the kind, the number of bans, two digests per ban, and the skips as text. */
     void send(String node) {
-        List<Ban> own = ownBans;
+        List<Ban> own = isObserver.getAsBoolean() ? List.of() : ownBans;
         byte[] text = new Skips(skips.finalSkips()).toString().getBytes(US_ASCII);
         if (own.isEmpty() && text.length == 0) {
             return;

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,8 @@ final class Queries {
 
     /** Queries the most advanced trusted instance and completes {@code reply} with its answer. */
     void ask(byte[] query, CompletableFuture<byte[]> reply) {
-        Instance asked = furthest();
+        Instance allowed = furthest(each -> bans.refusal(each, query) == null);
+        Instance asked = allowed == null ? furthest(each -> true) : allowed;
         if (asked == null) {
             reply.completeExceptionally(new RefusedException(RefusalReason.BUSY, "this node has no healthy instance"));
             return;
@@ -82,7 +84,10 @@ final class Queries {
                 .whenComplete((index, failure) -> {
                     if (failure instanceof AbandonedQueryException abandoned) {
                         bans.onAbandoned(asked, query, abandoned::isRunning);
-                        Throwable refused = new RefusedException(RefusalReason.FAILED, abandoned.getMessage());
+                        boolean hasOtherVariant = instances.stream()
+                                .anyMatch(each -> each.isTrusted() && bans.refusal(each, query) == null);
+                        Throwable refused = new RefusedException(
+                                hasOtherVariant ? RefusalReason.BUSY : RefusalReason.FAILED, abandoned.getMessage());
                         releaseCycle.execute(() -> held.onFailed(begun, refused));
                     } else if (failure != null) {
                         // A retry goes to another instance.
@@ -94,10 +99,10 @@ final class Queries {
                 });
     }
 
-    private @Nullable Instance furthest() {
+    private @Nullable Instance furthest(Predicate<Instance> isEligible) {
         Instance furthest = null;
         for (Instance instance : instances) {
-            long position = offeredPosition.applyAsLong(instance);
+            long position = isEligible.test(instance) ? offeredPosition.applyAsLong(instance) : -1;
             if (position >= 0 && (furthest == null || position > offeredPosition.applyAsLong(furthest))) {
                 furthest = instance;
             }

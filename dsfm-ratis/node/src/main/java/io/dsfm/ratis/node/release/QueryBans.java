@@ -33,7 +33,7 @@ public final class QueryBans {
 
     private final LongSupplier nanoClock;
 
-    /** The digests of a query and of its type. Both include the application's version. */
+    /** The digests of a query and of its type. Both include the variant and its version. */
     public record Ban(long query, long type) {}
 
     QueryBans(LongSupplier nanoClock) {
@@ -83,7 +83,8 @@ public final class QueryBans {
     }
 
     private static Ban of(Instance instance, byte[] query) {
-        long version = Digest64.mix(instance.progress().version());
+        byte[] variant = instance.provider().variant().getBytes(StandardCharsets.UTF_8);
+        long version = Digest64.append(Digest64.mix(instance.progress().version()), variant, 0, variant.length);
         byte[] type = type(instance, query).getBytes(StandardCharsets.UTF_8);
         return new Ban(
                 Digest64.append(version, query, 0, query.length), Digest64.append(version, type, 0, type.length));

@@ -177,7 +177,18 @@ public final class SkipAgent {
                 || released.index() >= input.index() && released.sequence() >= input.sequence()) {
             return "it knows that a result with this sequence was released";
         }
-        return hasCheckpoint(input) ? "its log records that a result with this sequence was released" : "";
+        if (hasCheckpoint(input)) {
+            return "its log records that a result with this sequence was released";
+        }
+        // An instance that is replaying may have finished the input, and released its result, before a crash.
+        if (stored.find(input.term(), input.position()) == null
+                && feed.termAt(input.index()) == input.term()
+                && execution.instances().stream().anyMatch(each -> each.isTrusted() && each.fault() == null)) {
+            throw new RefusedException(
+                    RefusalReason.BUSY,
+                    "an instance may still finish the input; repeat the command when 'dsfm status' shows it as stuck");
+        }
+        return "";
     }
 
     private boolean hasCheckpoint(Skip input) {

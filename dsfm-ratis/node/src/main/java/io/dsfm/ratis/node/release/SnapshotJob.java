@@ -10,6 +10,7 @@ import io.dsfm.ratis.node.snapshot.SnapshotSource;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.snapshot.WriteControl;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -151,7 +152,24 @@ final class SnapshotJob {
     /** The point at which an instance's state was captured. */
     private record Origin(EntryId entry, int version, long sequence, long position, BooleanSupplier isValid) {}
 
-    private record Frozen(Origin origin, FrozenReplica state) {}
+    private record Frozen(Origin origin, FrozenReplica state, Thread owner) {
+
+        /** If the instance has abandoned the thread that froze the view, that thread may still be in the machine. */
+        void release() {
+            if (owner.equals(Thread.currentThread())) {
+                state.release();
+                return;
+            }
+            Daemons.start("release-view", () -> {
+                try {
+                    owner.join();
+                    state.release();
+                } catch (InterruptedException | RuntimeException e) {
+                    LOG.warn("cannot release the view of an abandoned instance: {}", e.toString());
+                }
+            });
+        }
+    }
 
     private Origin origin(Instance instance, Replica replica) throws IOException {
         if (replica.lastIndex() == 0) {
@@ -173,7 +191,7 @@ final class SnapshotJob {
     private @Nullable Frozen freeze(Instance instance, Replica replica, int copyBytesMax) throws IOException {
         Origin origin = origin(instance, replica);
         FrozenReplica state = FrozenReplica.of(replica, copyBytesMax);
-        return state == null ? null : new Frozen(origin, state);
+        return state == null ? null : new Frozen(origin, state, Thread.currentThread());
     }
 
     private Draft write(Instance instance, Frozen frozen) throws IOException {
@@ -182,14 +200,14 @@ final class SnapshotJob {
             draft = write(frozen.origin(), frozen.state()::writeSnapshot);
             return draft;
         } finally {
-            release(instance, frozen.state(), draft);
+            release(instance, frozen, draft);
         }
     }
 
     /** Releases a view. The instance runs its tasks in order, so this precedes the next freeze. */
-    private void release(Instance instance, FrozenReplica state, @Nullable Draft draft) throws IOException {
+    private void release(Instance instance, Frozen frozen, @Nullable Draft draft) throws IOException {
         CompletableFuture<Boolean> released = instance.execute(replica -> {
-            state.release();
+            frozen.release();
             return true;
         });
         try {
