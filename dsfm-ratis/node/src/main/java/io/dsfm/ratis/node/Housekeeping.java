@@ -19,7 +19,8 @@ import org.slf4j.event.Level;
 
 /**
  * Periodic maintenance: rebuilds a quarantined instance once there is a snapshot from after its failure, and
- * transfers leadership if no instance is trusted, or if all are stalled in an input that a follower has finished. Also triggers the check for renewed certificates.
+ * transfers leadership if no instance is trusted, or if all are stalled in an input that a follower has finished.
+ * Also triggers the check for renewed certificates.
  *
  * <p>Threading: one thread; nothing blocks.
  */
@@ -71,7 +72,7 @@ final class Housekeeping implements Runnable {
         if (!execution.isFit()) {
             transferLeadership(node -> true);
         } else if (execution.isStalled()) {
-            Fault fault = execution.mostAdvanced().fault();
+            Fault fault = execution.mostAdvanced().faults().current();
             if (fault != null && fault.call().isSkippable()) {
                 transferLeadership(
                         node -> executedIndex.applyAsLong(node) >= fault.call().index());

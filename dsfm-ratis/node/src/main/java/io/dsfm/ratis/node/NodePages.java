@@ -82,7 +82,7 @@ final class NodePages {
             exposition.add(NodeMetric.LEAD, name, score.wins(), score.leadMedianNanos(), score.leadP99Nanos());
         }
         for (Instance instance : execution.instances()) {
-            add(exposition, NodeMetric.STUCK, instance, instance.fault());
+            add(exposition, NodeMetric.STUCK, instance, instance.faults().current());
             add(exposition, NodeMetric.LAST_FALLBACK, instance, instance.lastFallback());
         }
         RatisMetrics.addTo(

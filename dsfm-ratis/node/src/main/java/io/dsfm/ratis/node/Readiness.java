@@ -229,8 +229,8 @@ final class Readiness implements Runnable {
     }
 
     private static String describe(Instance instance) {
-        String storageFault = instance.storageFault();
-        Object fault = storageFault == null ? instance.fault() : storageFault;
+        String storageFault = instance.faults().storageFault();
+        Object fault = storageFault == null ? instance.faults().current() : storageFault;
         String state = instance.isTrusted() ? "stuck" : instance.state().name().toLowerCase(Locale.ROOT);
         return instance.provider().variant() + " is " + state + (fault == null ? "" : " (" + fault + ")");
     }

@@ -229,7 +229,7 @@ final class StatusReader {
     private InstanceStatus.Builder describe(Instance instance) {
         InstanceState state = execution.isLoading() ? InstanceState.RESTORING : instance.state();
         InstanceStatus.Builder status = InstanceStatus.newBuilder();
-        Optional.ofNullable(instance.fault()).map(Fault::toStatus).ifPresent(status::setStuck);
+        Optional.ofNullable(instance.faults().current()).map(Fault::toStatus).ifPresent(status::setStuck);
         Optional.ofNullable(instance.lastFallback()).map(Fault::toStatus).ifPresent(status::setLastFallback);
         return status.setOrdinal(instance.ordinal())
                 .setVariant(instance.provider().variant())

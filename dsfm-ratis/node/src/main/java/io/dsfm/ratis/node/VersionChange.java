@@ -99,8 +99,9 @@ final class VersionChange implements Runnable {
     /** A warning if the log needs a version that this node lacks; otherwise empty. */
     String missing() {
         for (Instance instance : execution.instances()) {
-            if (instance.missingVersion() != 0) {
-                return "the log continues with application version " + instance.missingVersion()
+            if (instance.faults().missingVersion() != 0) {
+                return "the log continues with application version "
+                        + instance.faults().missingVersion()
                         + ", which this node does not have: add a build of it to 'variants' and restart the node."
                         + " Until then the node stores the log but executes nothing after index "
                         + instance.progress().index();

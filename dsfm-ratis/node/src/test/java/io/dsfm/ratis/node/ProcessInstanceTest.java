@@ -163,7 +163,7 @@ final class ProcessInstanceTest {
             CompletableFuture<Result> poison = client.submit(input("hang"));
             CompletableFuture<Result> next = client.submit(input("next"));
             eventually("it is stuck", () -> {
-                Fault fault = last(group, "n1").fault();
+                Fault fault = last(group, "n1").faults().current();
                 return fault != null && fault.call().isSkippable();
             });
             InstanceFault fault = group.status("n1").getInstances(0).getStuck();

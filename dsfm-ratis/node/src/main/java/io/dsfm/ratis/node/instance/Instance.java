@@ -2,16 +2,12 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.core.CheckpointMismatch;
-import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeListener;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.ResultRun;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Failed;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
@@ -22,13 +18,9 @@ import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.ratis.thread.TaskQueue;
 import io.dsfm.ratis.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
-import java.io.IOError;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +46,6 @@ public final class Instance implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Instance.class);
     private static final long IDLE_NANOS = 1_000_000_000L;
-    private static final long FULL_NANOS = 50_000L;
     /** How long shutdown waits for a hung state machine. */
     private static final long STOP_MILLIS = 10_000;
     /** How long shutdown waits for a restore, which normally ends at its next read and has nothing to save. */
@@ -75,13 +66,12 @@ public final class Instance implements Runnable {
     private final Fatal fatal;
     private final Wake wake;
     private final TaskQueue tasks = new TaskQueue();
-    private final OutcomeQueue outcomes = new OutcomeQueue(OUTCOMES_WAITING_MAX);
-    private final FallbackLog fallbackLog = new FallbackLog();
     private final Quarantine quarantine = new Quarantine();
+    private final OutcomeWriter writer = new OutcomeWriter(this, quarantine, this::reportProgress);
+    private final InstanceFaults faults = new InstanceFaults();
     private final ProcessReplacement replacement;
     private final Rebuilder rebuilder;
     private final ThreadFactory threads;
-    private final AtomicReference<@Nullable Fault> fault = new AtomicReference<>();
     // Both set by start(), before the thread runs.
     private LeadLimit leadLimit;
     private InstanceListener listener;
@@ -96,8 +86,6 @@ public final class Instance implements Runnable {
     private volatile boolean isPaused;
     private volatile boolean isBusyWithTask;
     private volatile boolean isAwaitingStandby;
-    private volatile int missingVersion;
-    private volatile @Nullable String storageFault;
 
     /** Limits how far an instance may run ahead of the node's other instances. */
     public interface LeadLimit {
@@ -306,7 +294,7 @@ public final class Instance implements Runnable {
     /** Lets an instance that an input has stopped rebuild from a snapshot before that input. */
     void allowAnySnapshot() {
         CompletableFuture<?> unused = execute(stopped ->
-                state() == InstanceState.STOPPED && missingVersion == 0 && quarantine.stop(Quarantine.SOUND));
+                state() == InstanceState.STOPPED && faults.missingVersion() == 0 && quarantine.stop(Quarantine.SOUND));
     }
 
     private boolean doTasks() {
@@ -345,29 +333,13 @@ public final class Instance implements Runnable {
             fail(QuarantineReason.LOST, Quarantine.SOUND);
             return;
         }
-        missingVersion = e.version();
-        LOG.error(
-                "instance stopped because the group runs a version of the application that is not installed: instance={},"
-                        + " version={}, lastIndex={}",
-                this,
-                e.version(),
-                progress.index());
+        faults.onMissingVersion(this, e.version());
         fail(QuarantineReason.WITHOUT_VERSION, Quarantine.WITHOUT_VERSION);
     }
 
     /** Returns the builds that the instance can switch between. */
     public VersionedReplicas versions() {
         return store.versions();
-    }
-
-    /** Returns the application version that the instance needs but does not have, or 0. */
-    public int missingVersion() {
-        return missingVersion;
-    }
-
-    /** Returns the I/O error that has stopped the instance, or null. Other exceptions may hold the application's data. */
-    public @Nullable String storageFault() {
-        return storageFault;
     }
 
     private boolean doNext() throws IOException {
@@ -424,64 +396,24 @@ public final class Instance implements Runnable {
         MachineCall.Kind unfinished = MachineCall.Kind.CALL;
         try {
             try {
-                mismatch = replica.executePacked(batch, new EntryOutcomes(isReplay));
+                mismatch = replica.executePacked(batch, writer.ofEntry(replica, isReplay));
             } finally {
                 unfinished = own.unwind(); // first, because an abandoned thread must not handle its exception
             }
         } catch (MachineLostException e) {
             onLost(e, batch.index());
-            onFault(new Fault(Fault.Kind.LOST, replica.call(unfinished), e));
+            faults.set(new Fault(Fault.Kind.LOST, replica.call(unfinished), e));
             return;
         } catch (ExecutionException e) {
-            Fault threw = new Fault(Fault.Kind.THREW, replica.call(unfinished), Objects.requireNonNull(e.getCause()));
-            LOG.error(
-                    "instance stopped because its state machine threw an exception: instance={}, method={}, {}",
-                    this,
-                    threw.method(),
-                    e.getMessage(),
-                    e);
-            storageFault = e.getCause() instanceof IOError io && io.getCause() != null
-                    ? io.getCause().getMessage()
-                    : null;
+            Fault threw = faults.onThrew(this, replica.call(unfinished), e);
             store.abandon("its state machine threw an exception");
             fail(QuarantineReason.THREW, batch.index());
-            onFault(threw);
+            faults.set(threw);
             return;
         }
         publish();
         if (mismatch != null && !quarantine.isRebuilding()) {
             listener.onCheckpointMismatch(this, mismatch, batch.index());
-        }
-    }
-
-    /** Queues the outcomes of one entry. */
-    private final class EntryOutcomes implements OutcomeListener {
-        private final boolean isReplay;
-
-        EntryOutcomes(boolean isReplay) {
-            this.isReplay = isReplay;
-        }
-
-        @Override
-        public void onResult(ResultRun start, long position) {
-            if (!quarantine.isRebuilding()) {
-                while (!outcomes.offer(start, position) && !isStopped) {
-                    awaitRoom();
-                }
-            }
-        }
-
-        @Override
-        public void onOutcome(Outcome outcome) {
-            if (outcome.isFallback() && quarantine.isRebuilding()) {
-                append(new OutcomeQueue.Replayed(outcome));
-            } else if (outcome.isFallback()) {
-                outcomes.fallbacks().add(outcome.position(), new EntryId(progress.term(), progress.index()));
-                if (!isReplay) {
-                    fallbackLog.onFallback(Instance.this, outcome, replica.fallbackCause());
-                }
-            }
-            pass(outcome);
         }
     }
 
@@ -491,7 +423,7 @@ public final class Instance implements Runnable {
         } else {
             replica = store.restore(index);
         }
-        pass(new RolledBack(epoch, replica.position()));
+        writer.pass(new RolledBack(epoch, replica.position()));
         publish();
         feed.onRolledBack(ordinal);
         listener.onRolledBack(this, index);
@@ -508,9 +440,9 @@ public final class Instance implements Runnable {
 
     private void fail(QuarantineReason reason, long throughIndex) {
         if (quarantine.stop(throughIndex)) {
-            append(new Failed(reason));
+            writer.append(new Failed(reason));
         }
-        listener.onProgress(this);
+        reportProgress();
     }
 
     private boolean startRebuild() {
@@ -519,7 +451,7 @@ public final class Instance implements Runnable {
             return false;
         }
         replica = restored;
-        storageFault = null;
+        faults.onRebuilding();
         quarantine.onRebuilding();
         feed.restartReader(ordinal);
         publish();
@@ -530,28 +462,15 @@ public final class Instance implements Runnable {
     private void offer() {
         long epoch = feed.restartReader(ordinal);
         quarantine.offer();
-        append(new Rebuilt(epoch, replica.position(), replica.chainDigest()));
-    }
-
-    private void pass(Object outcome) {
-        if (!quarantine.isRebuilding()) {
-            append(outcome);
-        }
-    }
-
-    private void append(Object outcome) {
-        while (!outcomes.offer(outcome) && !isStopped) {
-            awaitRoom();
-        }
-    }
-
-    private void awaitRoom() {
-        listener.onProgress(this);
-        LockSupport.parkNanos(this, FULL_NANOS);
+        writer.append(new Rebuilt(epoch, replica.position(), replica.chainDigest()));
     }
 
     private void publish() {
         progress = Progress.of(replica);
+        reportProgress();
+    }
+
+    private void reportProgress() {
         listener.onProgress(this);
     }
 
@@ -579,7 +498,7 @@ public final class Instance implements Runnable {
 
     /** Returns the queue to the release thread. */
     public OutcomeQueue outcomes() {
-        return outcomes;
+        return writer.queue;
     }
 
     /** Quarantines the instance, so that its outcomes are ignored. Called by the release thread. */
@@ -638,25 +557,16 @@ public final class Instance implements Runnable {
 
     /** Returns the number of inputs, other than replayed ones, for which the running build produced a fallback. */
     public long fallbacks() {
-        return fallbackLog.count(profile().label());
+        return writer.fallbackLog.count(profile().label());
     }
 
     /** Returns the latest of the {@link #fallbacks}, or null. */
     public @Nullable Fault lastFallback() {
-        return fallbackLog.last();
+        return writer.fallbackLog.last();
     }
 
-    /** Returns the call that the instance is stuck in, or that has stopped it; or null. */
-    public @Nullable Fault fault() {
-        return fault.get();
-    }
-
-    void onFault(Fault latest) {
-        fault.set(latest);
-    }
-
-    void clearFault(Fault over) {
-        fault.compareAndSet(over, null);
+    public InstanceFaults faults() {
+        return faults;
     }
 
     CallMarker calls() {

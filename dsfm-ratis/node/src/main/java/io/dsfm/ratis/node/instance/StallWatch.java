@@ -97,7 +97,7 @@ public final class StallWatch {
 
     /** Clears the instance's fault once it is over. An input remains a fault while a rebuild tries it again. */
     private void reviewFault(CallMarker.@Nullable Sample sample) {
-        Fault fault = instance.fault();
+        Fault fault = instance.faults().current();
         if (fault == null) {
             return;
         }
@@ -107,10 +107,10 @@ public final class StallWatch {
                 : instance.progress().index() >= call.index() && instance.state() != InstanceState.STOPPED;
         if (isSkipped(call) || isTruncated(call)) {
             instance.allowAnySnapshot();
-            instance.clearFault(fault);
+            instance.faults().clear(fault);
         } else if (isOver) {
             LOG.info("instance is no longer stuck: instance={}, it had {}", instance, fault);
-            instance.clearFault(fault);
+            instance.faults().clear(fault);
         }
     }
 
@@ -127,7 +127,7 @@ public final class StallWatch {
         Fault fault = stalled(sample);
         if (sample.marker().isIn(sample)) { // so the stack belongs to this call
             isReported = true;
-            instance.onFault(fault);
+            instance.faults().set(fault);
             LOG.warn(
                     "instance {}, instance={}, millis={}{}",
                     fault,

@@ -381,7 +381,10 @@ public final class Execution implements InstanceListener {
 
     /** Whether the node has trusted instances, and all of them are stuck in a call. */
     public boolean isStalled() {
-        return isFit() && instances.stream().allMatch(instance -> !instance.isTrusted() || instance.fault() != null);
+        return isFit()
+                && instances.stream()
+                        .allMatch(instance ->
+                                !instance.isTrusted() || instance.faults().current() != null);
     }
 
     /** The highest index that a trusted instance has executed, excluding truncated entries. */

@@ -183,7 +183,8 @@ public final class SkipAgent {
         // An instance that is replaying may have finished the input, and released its result, before a crash.
         if (stored.find(input.term(), input.position()) == null
                 && feed.termAt(input.index()) == input.term()
-                && execution.instances().stream().anyMatch(each -> each.isTrusted() && each.fault() == null)) {
+                && execution.instances().stream()
+                        .anyMatch(each -> each.isTrusted() && each.faults().current() == null)) {
             throw new RefusedException(
                     RefusalReason.BUSY,
                     "an instance may still finish the input; repeat the command when 'dsfm status' shows it as stuck");

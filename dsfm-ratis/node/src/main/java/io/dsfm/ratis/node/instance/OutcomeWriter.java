@@ -1,0 +1,85 @@
+package io.dsfm.ratis.node.instance;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeListener;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.ResultRun;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Puts an instance's outcomes into its {@link OutcomeQueue}, and waits while that is full. During a rebuild, only fallbacks
+ * are queued, because the other outcomes are already decided.
+ *
+ * <p>Threading: the instance's thread.
+ */
+final class OutcomeWriter {
+
+    private static final long FULL_NANOS = 50_000L;
+
+    final OutcomeQueue queue = new OutcomeQueue(Instance.OUTCOMES_WAITING_MAX);
+    final FallbackLog fallbackLog = new FallbackLog();
+
+    private final Instance instance;
+    private final Quarantine quarantine;
+    private final Runnable onFull;
+
+    /** {@code onFull} makes the release thread drain the queue. */
+    OutcomeWriter(Instance instance, Quarantine quarantine, Runnable onFull) {
+        this.instance = instance;
+        this.quarantine = quarantine;
+        this.onFull = onFull;
+    }
+
+    /** Returns the listener for the outcomes of one entry. */
+    OutcomeListener ofEntry(Replica replica, boolean isReplay) {
+        return new OutcomeListener() {
+            @Override
+            public void onResult(ResultRun start, long position) {
+                if (!quarantine.isRebuilding()) {
+                    while (!queue.offer(start, position) && !instance.isEnded()) {
+                        awaitRoom();
+                    }
+                }
+            }
+
+            @Override
+            public void onOutcome(Outcome outcome) {
+                if (outcome.isFallback()) {
+                    onFallback(outcome, replica, isReplay);
+                }
+                pass(outcome);
+            }
+        };
+    }
+
+    private void onFallback(Outcome fallback, Replica replica, boolean isReplay) {
+        if (quarantine.isRebuilding()) {
+            append(new OutcomeQueue.Replayed(fallback));
+            return;
+        }
+        Progress before = instance.progress();
+        queue.fallbacks().add(fallback.position(), new EntryId(before.term(), before.index()));
+        if (!isReplay) {
+            fallbackLog.onFallback(instance, fallback, replica.fallbackCause());
+        }
+    }
+
+    /** Queues an element, unless the instance is rebuilding. */
+    void pass(Object element) {
+        if (!quarantine.isRebuilding()) {
+            append(element);
+        }
+    }
+
+    void append(Object element) {
+        while (!queue.offer(element) && !instance.isEnded()) {
+            awaitRoom();
+        }
+    }
+
+    private void awaitRoom() {
+        onFull.run();
+        LockSupport.parkNanos(this, FULL_NANOS);
+    }
+}
