@@ -92,6 +92,9 @@
                             <excludes>
                                 <exclude>META-INF/services/io.dsfm.statemachine.*</exclude>
                                 <exclude>META-INF/proguard/**</exclude>
+                                <!-- The port calls no handlers. -->
+                                <exclude>META-INF/dsfm/THIRD-PARTY.txt</exclude>
+                                <exclude>io/dsfm/service/meter/asm/**</exclude>
                             </excludes>
                         </filter>
                     </filters>

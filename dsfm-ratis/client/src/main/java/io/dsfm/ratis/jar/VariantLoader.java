@@ -14,19 +14,6 @@ final class VariantLoader extends BuildLoader {
         super("variant " + jar.getPath(), new URL[] {jar}, new SharedLoader());
     }
 
-    /** Lends ASM, which the service library needs, to a jar that was assembled with the libraries of an earlier version. */
-    @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        try {
-            return super.loadClass(name, resolve);
-        } catch (ClassNotFoundException e) {
-            if (!name.startsWith("org.objectweb.asm.")) {
-                throw e;
-            }
-            return Class.forName(name, false, VariantLoader.class.getClassLoader());
-        }
-    }
-
     /**
      * Exposes only the JDK and the {@link SharedClasses}. The rest of the class path, including its services, is hidden.
      */

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.poison.Bugs;
 import io.dsfm.ratis.jar.JarMachine;
+import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.service.Code;
 import io.dsfm.service.runtime.Driver.Output;
 import io.dsfm.service.runtime.probe.Note;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeAll;
@@ -191,6 +193,16 @@ final class PoisonCallTest {
         String idAndRandom = text(shallow.submit("Run", note("count 0")).reply());
         assertThat(text(deep.get().reply())).isEqualTo(idAndRandom.replaceFirst("0$", "19000"));
         assertThat(deep.get().events).hasSize(1);
+    }
+
+    @Test
+    void aClassIsStillMeteredAfterABuildHasDeletedItsJar() throws IOException {
+        Path jar = MeteredJar.write(Bugs.class, directory);
+        driver = new Driver(VariantJar.open(jar, "bugs", "heap").create());
+
+        Files.delete(jar);
+
+        assertThat(run("links").failure).hasMessageContaining("allocates too much memory");
     }
 
     @Test
