@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The second part of {@code --poison}: a service with one implementation gets a call that loops for ever, under load, and
- * the caller keeps retrying it. Every other call must get the total that leaves those calls out.
+ * the caller keeps retrying it. Every other call must get a total that excludes the failed calls.
  */
 final class LoopDrill {
 

@@ -171,7 +171,7 @@ final class GroupOptions {
                 .toList();
     }
 
-    /** Lets a command with several steps go on after it has removed the only node that it was given. */
+    /** Lets a command with several steps continue after it has removed the only node that it was given. */
     void rememberMembers(List<NodeAddress> members) {
         knownMembers = members;
     }

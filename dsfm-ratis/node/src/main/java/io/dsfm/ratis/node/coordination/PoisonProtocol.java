@@ -32,7 +32,7 @@ final class PoisonProtocol {
     private final SkipAgent skips;
     private final QueryBans bans;
     private final BooleanSupplier hasJoined;
-    /** A query that is too long for an observer holds up nobody else. */
+    /** A query that is too long for an observer delays no other node. */
     private final BooleanSupplier isObserver;
     /** The skips of each connected node. Until this node has joined, they may belong to another group. */
     private final Map<String, Skips> heard = new ConcurrentHashMap<>();
