@@ -126,13 +126,37 @@ final class ArchitectureTest {
             .onlyDependOnClassesThat()
             .resideInAnyPackage("java..", RATIS + "node.backup.format", "org.jspecify..");
 
+    /** The benchmark runs plain Ratis for comparison, and is not part of a node. */
     @ArchTest
-    static final ArchRule onlyTheNodeKnowsApacheRatis = noClasses()
+    static final ArchRule onlyTheWallKnowsApacheRatis = noClasses()
             .that()
             .resideOutsideOfPackages(
-                    RATIS + "node..", RATIS + "peer", RATIS + "bench..", RATIS + "segment", RATIS + "replay.stored")
+                    RATIS + "raft.server",
+                    RATIS + "raft.rpc",
+                    RATIS + "raft.storage",
+                    RATIS + "raft.segment",
+                    RATIS + "bench..")
             .should()
             .dependOnClassesThat(resideInAPackage("org.apache.ratis.."));
+
+    /** Everything else uses the interfaces in {@code raft}. */
+    @ArchTest
+    static final ArchRule onlyTheWiringKnowsTheRatisServer = noClasses()
+            .that()
+            .resideOutsideOfPackages(RATIS + "raft.server", RATIS + "node", RATIS + "embedded", RATIS + "bench..")
+            .should()
+            .dependOnClassesThat(resideInAPackage(RATIS + "raft.server"));
+
+    @ArchTest
+    static final ArchRule onlyTheRatisServerKnowsItsRpc = noClasses()
+            .that()
+            .resideOutsideOfPackages(RATIS + "raft.server", RATIS + "raft.rpc", RATIS + "bench..")
+            .should()
+            .dependOnClassesThat(resideInAPackage(RATIS + "raft.rpc"));
+
+    @ArchTest
+    static final ArchRule theWallKnowsNoNode =
+            knowsNothingOf("raft", "node..", "client..", "gateway..", "proto..", "peer.socket", "cli..", "bench..");
 
     /** Elsewhere a name that cannot be looked up would hold up an event loop. */
     @ArchTest
@@ -142,7 +166,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule storedDataIsOnlyRead = noClasses()
             .that()
-            .resideInAnyPackage(RATIS + "replay.stored", RATIS + "segment", RATIS + "verify")
+            .resideInAnyPackage(RATIS + "replay.stored", RATIS + "raft.segment", RATIS + "verify")
             .should()
             .callMethodWhere(target(nameMatching("(write|create|delete|move|copy|truncate|set|force|tryLock|lock).*"))
                     .and(target(owner(assignableTo(Files.class).or(assignableTo(FileChannel.class))))))
@@ -220,7 +244,7 @@ final class ArchitectureTest {
             .resideInAnyPackage("java..", RATIS + "harness.report", "com.fasterxml.jackson..", "org.jspecify..");
 
     @ArchTest
-    static final ArchRule peerKnowsOnlyRaftAndTheNetwork = knowsNothingOf(
+    static final ArchRule peerKnowsOnlyTheNetwork = knowsNothingOf(
             "peer", "client..", "gateway..", "node..", "core..", "config..", "cli..", "bench..", "cluster..");
 
     @ArchTest
@@ -420,7 +444,7 @@ final class ArchitectureTest {
         assertBroken(coreDependsOnLittle, ImpureFixture.class);
         assertBroken(coreIsPure, ImpureFixture.class);
         assertBroken(coreReadsNoClockAndNoDice, ImpureFixture.class);
-        assertBroken(onlyTheNodeKnowsApacheRatis, RatisFixture.class);
+        assertBroken(onlyTheWallKnowsApacheRatis, RatisFixture.class);
         assertBroken(storedDataIsOnlyRead, WritingFixture.Deletes.class);
         assertBroken(storedDataIsOnlyRead, WritingFixture.Truncates.class);
         assertBroken(storedDataIsOnlyRead, WritingFixture.Opens.class);

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.bench;
 
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 
 /**

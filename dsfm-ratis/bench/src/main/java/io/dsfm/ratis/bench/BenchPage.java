@@ -11,7 +11,7 @@ import io.dsfm.ratis.harness.report.Series;
 import io.dsfm.ratis.harness.report.Series.Shape;
 import io.dsfm.ratis.harness.report.Table;
 import io.dsfm.ratis.harness.report.Text.Tone;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

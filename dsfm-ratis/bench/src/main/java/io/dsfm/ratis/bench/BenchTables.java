@@ -9,7 +9,7 @@ import io.dsfm.ratis.harness.report.Report;
 import io.dsfm.ratis.harness.report.Table;
 import io.dsfm.ratis.harness.report.Text;
 import io.dsfm.ratis.harness.report.Text.Tone;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.bench;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.log.RatisSettings;
+import io.dsfm.ratis.raft.server.RatisSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.bench;
 
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;

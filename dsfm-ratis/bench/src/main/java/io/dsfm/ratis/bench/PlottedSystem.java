@@ -3,7 +3,7 @@ package io.dsfm.ratis.bench;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.report.Series;
 import io.dsfm.ratis.harness.report.Series.Shape;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

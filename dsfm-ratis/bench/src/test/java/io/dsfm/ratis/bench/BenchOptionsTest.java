@@ -8,7 +8,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.NodeConfigWriter;
 import io.dsfm.ratis.harness.load.Load;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.load.Measurement;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

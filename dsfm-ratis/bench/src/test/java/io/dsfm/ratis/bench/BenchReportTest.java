@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.harness.load.Load;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

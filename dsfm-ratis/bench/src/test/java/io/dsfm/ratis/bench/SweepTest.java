@@ -3,7 +3,7 @@ package io.dsfm.ratis.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -8,7 +8,7 @@ import io.dsfm.ratis.bench.OptionCheck;
 import io.dsfm.ratis.bench.Schedule;
 import io.dsfm.ratis.bench.Subject;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import io.dsfm.sample.matching.MatchingApplication;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -11,7 +11,7 @@ import io.dsfm.ratis.bench.PlainTransport;
 import io.dsfm.ratis.bench.Schedule;
 import io.dsfm.ratis.bench.Subject;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.node.log.Durability;
+import io.dsfm.ratis.raft.Durability;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -12,6 +12,7 @@ import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.Surroundings;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.NodeThreads;
 import io.dsfm.ratis.tls.ClientTls;
@@ -68,7 +69,7 @@ public final class EmbeddedNode implements AutoCloseable {
     static EmbeddedNode start(NodeConfig config, boolean isJoining, StateMachineCatalog catalog)
             throws ConfigException, DamagedDataException, NodeStartException {
         ClientTls clientTls = ClientTls.of(config, "configuration");
-        NodeThreads threads = new NodeThreads(config.group() + "/" + config.node(), EmbeddedNode::isRatisThread);
+        NodeThreads threads = new NodeThreads(config.group() + "/" + config.node(), RatisReplica::owns);
         EmbeddedNode embedded = new EmbeddedNode(launch(config, isJoining, catalog, threads), threads, clientTls);
         threads.reportTo(embedded.node::fail);
         // Not in the node's group, because the program's callbacks run on this thread.
@@ -78,10 +79,6 @@ public final class EmbeddedNode implements AutoCloseable {
         watch.start();
         embedded.awaitRestored();
         return embedded;
-    }
-
-    private static boolean isRatisThread(Thread thread) {
-        return thread.getClass().getName().contains("org.apache.ratis.");
     }
 
     private void awaitRestored() throws NodeStartException {

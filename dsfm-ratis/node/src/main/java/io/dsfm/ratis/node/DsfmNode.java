@@ -6,13 +6,13 @@ import io.dsfm.ratis.config.DataDirectory;
 import io.dsfm.ratis.config.ListenCheck;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.VariantCheck;
+import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
-import io.dsfm.ratis.node.log.DiskFault;
-import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.server.RatisSettings;
 import io.dsfm.ratis.thread.Fatal;
 import java.time.Duration;
 import java.util.List;
@@ -168,7 +168,7 @@ public final class DsfmNode implements AutoCloseable {
         try {
             PermissionCheck.require(config);
             VersionArchive archive =
-                    new VersionArchive(directory.path(), builds, RatisStarter.newestSnapshot(config, directory.path()));
+                    new VersionArchive(directory.path(), builds, RaftStarter.newestSnapshot(config, directory.path()));
             archive.requireCompatibleJars(); // before anything in the directory changes
             StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network());
             parts = new NodeParts(lifecycle, stored, builds, archive, surroundings, removed, fatal);
@@ -182,7 +182,7 @@ public final class DsfmNode implements AutoCloseable {
                     config.variants(),
                     config.release().name().toLowerCase(Locale.ROOT),
                     config.self().clientAddress(),
-                    RatisSettings.groupId(config.group()));
+                    RatisSettings.label(config.group()));
             if (surroundings.clients().usesSockets()) {
                 ExposureCheck.warn(config);
             }

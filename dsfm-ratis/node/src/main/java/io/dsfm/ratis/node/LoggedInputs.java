@@ -2,7 +2,7 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.version.OutputText;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: any thread that may block.
  */
-record LoggedInputs(EntryFeed.LogReader log) {
+record LoggedInputs(LogReader log) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoggedInputs.class);
 

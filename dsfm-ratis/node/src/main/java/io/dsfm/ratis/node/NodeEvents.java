@@ -2,27 +2,32 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.raft.RaftListener;
+import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.raft.storage.SnapshotHandle;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.util.Daemon;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes events from Ratis and from execution up to the components that react to them.
+ * Routes events from Raft and from execution up to the components that react to them.
  *
  * <p>Threading: any thread.
  */
-final class NodeEvents implements GroupStateMachine.Listener {
+final class NodeEvents implements RaftListener, Execution.Listener {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeEvents.class);
     private static final long NOT_LEADING = 0;
@@ -51,7 +56,7 @@ final class NodeEvents implements GroupStateMachine.Listener {
         }
         // The caller is usually the event loop that delivered an acknowledgement, and can append inline.
         // At local, it is a busy instance. A Ratis thread must not append: it could deadlock on the append lock.
-        if (isLocal || Thread.currentThread() instanceof Daemon) {
+        if (isLocal || RatisReplica.owns(Thread.currentThread())) {
             parts.inputPath.signal();
         } else {
             parts.inputPath.drain();
@@ -59,7 +64,99 @@ final class NodeEvents implements GroupStateMachine.Listener {
     }
 
     @Override
-    public void onLeaderChanged(Leader leader) {
+    public @Nullable EntryId onOpening() throws IOException {
+        parts.store.open();
+        parts.execution.start(this);
+        SnapshotName newest = parts.restore.prepare();
+        if (newest == null) {
+            return null;
+        }
+        onSnapshot(newest);
+        return newest.entry();
+    }
+
+    @Override
+    public @Nullable SnapshotHandle latestSnapshot() {
+        return parts.store.latest();
+    }
+
+    @Override
+    public void onInstalling() throws IOException {
+        parts.restore.onInstalling();
+    }
+
+    @Override
+    public EntryId onInstalled() throws IOException {
+        return parts.restore.loadInstalled(this::onSnapshot).entry();
+    }
+
+    @Override
+    public boolean holds(long term, long index) {
+        return parts.execution.feed().holds(new EntryId(term, index));
+    }
+
+    @Override
+    public void onAppended(long term, long index, byte[] inputs) throws IOException {
+        if (!parts.execution.feed().isOpen()) { // opening wakes every instance
+            parts.execution.open();
+        }
+        parts.execution.onAppended(InputBatchCodec.decode(term, index, inputs));
+    }
+
+    @Override
+    public void onFlushing(long writtenIndex) {
+        parts.execution.flushes().await(writtenIndex);
+    }
+
+    @Override
+    public void onCommitted(long term, long index, ByteBuffer inputs) throws IOException {
+        int sizeBytes = inputs.remaining();
+        parts.archive.spans().onApplied(index, InputBatchCodec.versionMarker(inputs));
+        parts.execution.onCommitted(new EntryId(term, index));
+        parts.execution.flushes().onCommitted(term);
+        parts.snapshots.onCommitted(sizeBytes);
+    }
+
+    @Override
+    public void onCommittedEmpty(long term) {
+        parts.execution.flushes().onCommitted(term);
+        parts.execution.release().drain();
+    }
+
+    @Override
+    public CompletableFuture<byte[]> onQuery(byte[] query) {
+        return parts.execution.release().query(query);
+    }
+
+    @Override
+    public void onClosing() throws InterruptedException {
+        parts.execution.stop();
+    }
+
+    @Override
+    public void onLeaderChanged(long term, @Nullable String leader, boolean isSelf) {
+        parts.execution.flushes().onLeaderChanged(term); // no flush delay until the first entry is committed
+        if (!isSelf) {
+            onLeader(term, false);
+        }
+        announce(parts.members.leader(leader));
+    }
+
+    @Override
+    public void onLeaderReady(long term, String self, boolean leads) {
+        onLeader(term, leads);
+        if (leads) {
+            announce(parts.members.leader(self));
+        }
+    }
+
+    @Override
+    public void onSteppedDown(long term) {
+        onLeader(term, false);
+        announce(Leader.getDefaultInstance());
+    }
+
+    private void announce(Leader leader) {
         if (!leader.getNode().isEmpty()) {
             parts.peers.onLeaderKnown();
         }
@@ -69,8 +166,7 @@ final class NodeEvents implements GroupStateMachine.Listener {
         parts.inputPath.signal();
     }
 
-    @Override
-    public void onLeader(long term, boolean leads) {
+    private void onLeader(long term, boolean leads) {
         parts.peers.onLeader(term, leads);
         NodeConfig config = parts.config;
         long before = ledTerm.getAndSet(leads ? term : NOT_LEADING);
@@ -91,8 +187,8 @@ final class NodeEvents implements GroupStateMachine.Listener {
         }
     }
 
-    @Override
-    public void onSnapshot(SnapshotStore.Stored snapshot) {
+    /** The results in a snapshot are final, even if it has not been restored yet. */
+    private void onSnapshot(SnapshotName snapshot) {
         parts.recovery.learn(new Watermark(snapshot.term(), snapshot.index(), 0));
         int version;
         try {
@@ -101,11 +197,6 @@ final class NodeEvents implements GroupStateMachine.Listener {
             version = VersionSpans.UNKNOWN; // the restore reports an unreadable file
         }
         parts.archive.spans().onSnapshot(snapshot.index(), version);
-    }
-
-    @Override
-    public void onApplied(long index, @Nullable Input marker) {
-        parts.archive.spans().onApplied(index, marker);
     }
 
     @Override

@@ -7,9 +7,6 @@ import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.log.Durability;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.results.StreamAgent;
@@ -17,6 +14,8 @@ import io.dsfm.ratis.node.shadow.ShadowAgent;
 import io.dsfm.ratis.node.shadow.Shadows;
 import io.dsfm.ratis.node.snapshot.SnapshotProblems;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.raft.Durability;
+import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.File;
 import java.nio.file.Path;
@@ -25,7 +24,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,15 +119,13 @@ final class NodeMetrics {
         return same == 1 ? label : label + "#" + one.ordinal();
     }
 
-    private void ofGroup(Members members, RatisLog log) {
+    private void ofGroup(Members members, Raft log) {
         register("group.members", () -> members.list().all().count());
         register("raft.leader", () -> log.isLeaderReady() ? 1 : 0);
 
         register("raft.term", log::term);
-        register("raft.lastIndex", () -> log.division().getRaftLog().getNextIndex() - 1);
-        register(
-                "raft.commitIndex",
-                () -> Math.max(0, log.division().getRaftLog().getLastCommittedIndex()));
+        register("raft.lastIndex", () -> log.reader().lastIndex());
+        register("raft.commitIndex", () -> Math.max(0, log.commitIndex()));
     }
 
     private void ofReadiness(Readiness readiness) {
@@ -164,12 +160,8 @@ final class NodeMetrics {
     }
 
     private static Optional<File> newest(SnapshotStore store) {
-        SnapshotInfo newest = store.getLatestSnapshot();
-        return newest == null
-                ? Optional.empty()
-                : newest.getFiles().stream()
-                        .map(file -> file.getPath().toFile())
-                        .findFirst();
+        return Optional.ofNullable(store.latest())
+                .map(newest -> newest.name().file().toFile());
     }
 
     private void ofElections(PeerCoordinator peers, LeaderChangeCounter leaders) {
@@ -186,8 +178,8 @@ final class NodeMetrics {
         }
     }
 
-    private void ofDurability(RatisLog log) {
-        boolean isForced = RatisSettings.isForced(log.server().getProperties());
+    private void ofDurability(Raft log) {
+        boolean isForced = log.isForced();
         register(Durability.METRIC, () -> isForced ? 1 : 0);
     }
 

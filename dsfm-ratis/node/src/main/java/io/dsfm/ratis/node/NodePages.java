@@ -9,10 +9,10 @@ import io.dsfm.ratis.metrics.Exposition;
 import io.dsfm.ratis.metrics.NodeMetric;
 import io.dsfm.ratis.node.instance.Fault;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.InstanceFault;
+import io.dsfm.ratis.raft.Raft;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ final class NodePages {
 
     private final NodeConfig config;
     private final Members members;
-    private final RatisLog log;
+    private final Raft log;
     private final Execution execution;
     private final Readiness readiness;
     private final MetricRegistry metrics;
@@ -85,10 +85,8 @@ final class NodePages {
             add(exposition, NodeMetric.STUCK, instance, instance.faults().current());
             add(exposition, NodeMetric.LAST_FALLBACK, instance, instance.lastFallback());
         }
-        RatisMetrics.addTo(
-                exposition,
-                log.division().getMemberId().toString(),
-                members.list().all().map(NodeConfig.Member::node).toList());
+        log.addMetrics(
+                exposition, members.list().all().map(NodeConfig.Member::node).toList());
         Exposition.Page page = exposition.write(accept);
         return new HttpReply(200, page.contentType(), page.body());
     }

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
@@ -20,13 +21,8 @@ import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.StallWatch;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
-import io.dsfm.ratis.node.log.DiskFault;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.FlushDelay;
-import io.dsfm.ratis.node.log.LogWorkerThread;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisLogReader;
-import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.recovery.GracefulShutdown;
 import io.dsfm.ratis.node.recovery.RecoveryState;
@@ -45,8 +41,9 @@ import io.dsfm.ratis.node.snapshot.SnapshotProblems;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.snapshot.SnapshotTransfers;
 import io.dsfm.ratis.peer.Introduction;
-import io.dsfm.ratis.peer.LeaderLease;
-import io.dsfm.ratis.peer.ReplicationDelay;
+import io.dsfm.ratis.raft.LeaderLease;
+import io.dsfm.ratis.raft.ReplicationDelay;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.IOException;
@@ -54,7 +51,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,14 +76,14 @@ final class NodeParts {
     final JoinCoordinator join;
     final NodePorts ports = new NodePorts();
     final ReplicationDelay replicationDelay;
-    final RatisLog log;
+    final RatisReplica log;
     final SnapshotStore store;
     final SnapshotProblems snapshotProblems = new SnapshotProblems();
     final DigestSchedule digests;
     final Execution execution;
     final Snapshots snapshots;
     final SkipAgent skips;
-    final StartupRestore restore;
+    final SnapshotLoader restore;
     final VersionArchive archive;
     final VersionChange versions;
     final PeerCoordinator peers;
@@ -107,7 +103,6 @@ final class NodeParts {
     private final Housekeeping housekeeping;
     private final List<StallWatch> stallWatches;
     private final GracefulShutdown gracefulShutdown;
-    private final LogWorkerThread logWorker = new LogWorkerThread();
 
     /** Set by {@link #start}. */
     volatile Shadows shadows = Shadows.NONE;
@@ -140,17 +135,20 @@ final class NodeParts {
         replicationDelay = level == ReleaseLevel.LOCAL
                 ? ReplicationDelay.every(config.timeouts().replicationPause())
                 : ReplicationDelay.NONE;
-        log = new RatisLog(replicationDelay);
-        store = new SnapshotStore(new SnapshotFile.Identity(config.group(), config.application(), builds.version()));
+        log = new RatisReplica(config, stored.raft(), surroundings.network(), replicationDelay);
+        store = new SnapshotStore(
+                stored.raft(), new SnapshotFile.Identity(config.group(), config.application(), builds.version()));
         transfers = new SnapshotTransfers(store, snapshotProblems);
-        gracefulShutdown = new GracefulShutdown(recovery, directory, StoredState.raftDirectory(directory));
+        gracefulShutdown = new GracefulShutdown(recovery, directory, stored.raft());
 
         // Execution and release
         LeaderLease lease = new LeaderLease(config.members().size() - 1);
         ReleaseRules rules = releaseRules(level, lease);
         digests = new DigestSchedule(builds.instances(), System::nanoTime, new SlowDigestWarning(config));
         execution = createExecution(rules);
-        restore = new StartupRestore(execution, store, config.members().size() == 1);
+        // A lone voter would elect itself before it has its state, since no other node could reject it.
+        Runnable onDeferred = config.members().size() == 1 ? log.elections()::deferFirstElection : () -> {};
+        restore = new SnapshotLoader(execution, store, onDeferred, fatal);
         DataVersion dataVersion = new DataVersion(store, directory, builds.version());
         snapshots = new Snapshots(
                 config.snapshots(),
@@ -160,12 +158,7 @@ final class NodeParts {
                 index -> log.purge(execution.feed().pins().purgeableThrough(transfers.purgeableThrough(index))),
                 snapshotProblems,
                 () -> {});
-        skips = new SkipAgent(
-                execution,
-                RatisSettings.directory(StoredState.raftDirectory(directory), config.group()),
-                stored.skips(),
-                store::latestIndex,
-                recovery::watermark);
+        skips = new SkipAgent(execution, stored.raft().path(), stored.skips(), store::latestIndex, recovery::watermark);
         versions = new VersionChange(execution, snapshots, store, dataVersion, archive, builds, directory);
 
         // Coordination with the other nodes
@@ -244,7 +237,7 @@ final class NodeParts {
     }
 
     private Execution createExecution(ReleaseRules rules) throws ConfigException {
-        EntryFeed feed = new EntryFeed(builds.instances() + 1, new RatisLogReader(log)); // + 1: the release agent
+        EntryFeed feed = new EntryFeed(builds.instances() + 1, log.reader()); // + 1: the release agent
         List<Instance> instances = InstanceFactory.create(config, builds, store, feed, digests, fatal);
         DivergenceAlarm alarm = new DivergenceAlarm(
                 config.node(),
@@ -306,12 +299,10 @@ final class NodeParts {
                         peers.rivals()));
         recovery.learn(stored.missing());
         execution.stream().start();
-        peers.onCommittedBefore(execution.stream().foundIndex());
 
-        // Ratis initializes the state machine, which starts execution and selects the newest snapshot.
-        GroupStateMachine machine = new GroupStateMachine(
-                execution, store, snapshots, restore, members, new NodeEvents(this), logWorker, fatal);
-        RatisStarter.start(stored, log, machine, peers.wiring(transfers, clock), surroundings.entryBytesMax());
+        // NodeEvents.onOpening starts execution and selects the newest snapshot.
+        RaftStarter.start(
+                stored, log, new NodeEvents(this), peers.wiring(transfers, clock), surroundings.entryBytesMax());
         shouldFlush = true;
         peers.onLogOpen();
         replayLog();
@@ -335,7 +326,7 @@ final class NodeParts {
 
     /** Explains why the stored state could not be restored. Call it after {@link #close}, since it reads the log. */
     NodeStartException explain(Throwable restoreFailure) {
-        return RatisStarter.explain(StoredState.raftDirectory(stored.directory()), config, restoreFailure);
+        return RaftStarter.explain(stored.raft(), config, restoreFailure);
     }
 
     private void replayLog() throws NodeStartException {
@@ -388,9 +379,7 @@ final class NodeParts {
         Duration configured = config.timeouts().shutdown();
         Duration timeout = configured.compareTo(FLUSH_TIMEOUT) < 0 ? configured : FLUSH_TIMEOUT;
         peers.appendGate().close(timeout);
-        RaftLog entries = log.division().getRaftLog();
-        gracefulShutdown.awaitFlushed(entries, timeout);
-        logWorker.close(log.server(), entries);
+        log.close(timeout);
     }
 
     /** After a clean {@link #close}, writes the clean-shutdown marker if every acknowledged entry is on disk. */

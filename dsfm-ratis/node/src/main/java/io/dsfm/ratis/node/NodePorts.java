@@ -13,7 +13,6 @@ import io.dsfm.ratis.node.api.ApiPort;
 import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
-import io.dsfm.ratis.node.log.RatisLogReader;
 import io.dsfm.ratis.node.membership.MembershipListener;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.wire.Transport;
@@ -22,7 +21,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +49,7 @@ final class NodePorts {
         StatusReader status = new StatusReader(parts, this::connections, () -> denials(config, compatibility));
         openHttp(parts, status);
         BackupSender sender = new BackupSender(
-                parts.log.directory(), () -> backupOrigin(parts), () -> durableCommitIndex(parts), BACKUP_TIMEOUT);
+                parts.store.directory(), () -> backupOrigin(parts), () -> durableCommitIndex(parts), BACKUP_TIMEOUT);
         backups = sender;
         NodeBackend backend = new NodeBackend(parts, status, sender, compatibility);
         HostPort address = config.listening().clientAddress();
@@ -112,7 +110,7 @@ final class NodePorts {
         if (address == null) {
             return;
         }
-        LatestResults results = new LatestResults(parts.execution, new LoggedInputs(new RatisLogReader(parts.log)));
+        LatestResults results = new LatestResults(parts.execution, new LoggedInputs(parts.log.reader()));
         LivePage page = new LivePage(
                 () -> currentConfig(parts),
                 status::glance,
@@ -143,8 +141,7 @@ final class NodePorts {
 
     /** The highest index that is both committed and on this node's disk. */
     private static long durableCommitIndex(NodeParts parts) {
-        RaftLog entries = parts.log.division().getRaftLog();
-        return Math.max(parts.store.latestIndex(), Math.min(entries.getLastCommittedIndex(), entries.getFlushIndex()));
+        return Math.max(parts.store.latestIndex(), parts.log.durableCommitIndex());
     }
 
     /** The configuration, with the group's current members plus this node as its member list. */
@@ -164,7 +161,7 @@ final class NodePorts {
                 parts.surroundings.network()::isIntroduced,
                 () -> parts.execution.mostAdvanced().progress().hasOwners(),
                 // A node that has a snapshot never applies the first entry.
-                () -> parts.join.identity() == JoinState.NO_IDENTITY && parts.store.getLatestSnapshot() == null);
+                () -> parts.join.identity() == JoinState.NO_IDENTITY && parts.store.latest() == null);
     }
 
     private int connections() {

@@ -4,10 +4,10 @@ import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.node.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Snapshots;
+import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.File;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ final class Readiness implements Runnable {
     private static final long FREE_BYTES_MIN = 64 << 10;
 
     private final NodeLifecycle lifecycle;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Execution execution;
     private final Snapshots snapshots;
     private final RecoveryState recovery;

@@ -11,9 +11,6 @@ import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.StatusDigest;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.join.Rivals;
-import io.dsfm.ratis.node.log.MemberList;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisLogReader;
 import io.dsfm.ratis.node.membership.MemberChanges;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
@@ -25,6 +22,8 @@ import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.tls.NodeTls;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,8 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
-import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +50,7 @@ final class StatusReader {
     private final VersionChange versions;
     private final Members members;
     private final @Nullable NodeTls tls;
-    private final RatisLog log;
+    private final Raft log;
     private final Execution execution;
     private final SnapshotStore store;
     private final SnapshotProblems snapshotProblems;
@@ -97,7 +94,7 @@ final class StatusReader {
         this.shadows = parts.shadows;
         this.connections = connections;
         this.denials = denials;
-        this.divergenceText = new DivergenceText(execution, new LoggedInputs(new RatisLogReader(log)));
+        this.divergenceText = new DivergenceText(execution, new LoggedInputs(log.reader()));
     }
 
     /** The full status, assembled in the common pool so that it does not delay instances or results. */
@@ -118,8 +115,6 @@ final class StatusReader {
     }
 
     private Status.Builder status() {
-        DivisionInfo info = log.division().getInfo();
-        SnapshotInfo snapshot = store.getLatestSnapshot();
         Released released = execution.release().released();
         Progress reached = execution.mostAdvanced().progress();
         Readiness.Verdict ready = readiness.ready();
@@ -128,20 +123,20 @@ final class StatusReader {
                 .setNode(config.node())
                 .setApplication(config.application())
                 .setSpecificationVersion(versions.version())
-                .setRole(info.getCurrentRole().toString())
+                .setRole(log.role().name())
                 .setLeaderReady(log.isLeaderReady())
-                .setTerm(info.getCurrentTerm())
+                .setTerm(log.term())
                 .setLeader(members.leader(catchUp.leaderId()))
                 .setReady(ready.isHealthy())
                 .setReadyReason(ready.reason())
                 .setStopAnnounced(stopNotices.isAnnounced(System.nanoTime()))
-                .setLastLogIndex(log.division().getRaftLog().getNextIndex() - 1)
-                .setCommitIndex(Math.max(0, log.division().getRaftLog().getLastCommittedIndex()))
+                .setLastLogIndex(log.reader().lastIndex())
+                .setCommitIndex(Math.max(0, log.commitIndex()))
                 .setAppliedIndex(reached.index())
                 .setExecutedAll(execution.executedAll() != null)
                 .setReleasedIndex(released.index())
                 .setReleasedSequence(released.sequence())
-                .setSnapshotIndex(snapshot == null ? -1 : snapshot.getIndex())
+                .setSnapshotIndex(store.latestIndex())
                 .setSessions(reached.sessions())
                 .setDivergences(execution.alarm().count())
                 .setLastDivergence(execution.alarm().lastDescription())

@@ -3,24 +3,25 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.node.election.VoteBackupFile;
 import io.dsfm.ratis.node.election.VoteFileRepair;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.join.JoinStateLoader;
-import io.dsfm.ratis.node.log.DiskFault;
-import io.dsfm.ratis.node.log.MemberList;
 import io.dsfm.ratis.node.log.SkipFile;
 import io.dsfm.ratis.node.membership.MemberListFile;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.ReleaseRules;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,9 +63,9 @@ record StoredState(
                 LOG.warn("{}: node={}, group={}", difference, configured.node(), configured.group());
             }
             NodeConfig config = withVoters(configured, members.list());
-            Path storage = raftDirectory(directory);
+            RaftDirectory raft = RaftDirectory.of(directory, config.group());
             JoinState joinState = joinState(config, directory, !members.list().isObserver(config.node()));
-            Watermark missing = RatisStarter.prepare(config, storage, resultsDirectory(directory));
+            Watermark missing = RaftStarter.prepare(config, raft, resultsDirectory(directory));
             // Derived from the clock, so that replies to an earlier run of this node are not mistaken for current ones.
             long firstRequestId = System.nanoTime() & Long.MAX_VALUE >> 1;
             RecoveryState recovery = RecoveryState.open(
@@ -75,8 +76,8 @@ record StoredState(
                     firstRequestId);
             JoinCoordinator join = new JoinCoordinator(
                     config, directory, joinState, isJoining, recovery, network::refusal, firstRequestId);
-            VoteBackupFile votes = VoteBackupFile.start(directory, RatisStarter.segments(config, storage));
-            Skips skips = SkipFile.read(RatisStarter.group(config, storage));
+            VoteBackupFile votes = VoteBackupFile.start(directory, raft.segments());
+            Skips skips = SkipFile.read(raft.path());
             boolean isNonVoter = isJoining || joinState.admittedAt() != null;
             return new StoredState(config, directory, members, recovery, join, votes, skips, isNonVoter, missing);
         } catch (IOException e) {
@@ -87,9 +88,8 @@ record StoredState(
         }
     }
 
-    /** Ratis's storage directory. */
-    static Path raftDirectory(Path directory) {
-        return directory.resolve("raft");
+    RaftDirectory raft() {
+        return RaftDirectory.of(directory, config.group());
     }
 
     /** The result store's directory. */
@@ -109,14 +109,14 @@ record StoredState(
 
     private static JoinState joinState(NodeConfig config, Path directory, boolean isVoter)
             throws DamagedDataException, IOException {
-        Path storage = raftDirectory(directory);
-        JoinState stored = JoinStateLoader.open(directory, storage);
-        Path group = RatisStarter.group(config, storage);
+        RaftDirectory raft = RaftDirectory.of(directory, config.group());
+        JoinState stored = JoinStateLoader.open(directory, raft.storage());
+        EntryId snapshot = raft.newestSnapshot();
         return VoteFileRepair.restore(
                 directory,
-                RatisStarter.segments(config, storage),
-                SnapshotStore.newestNamed(group),
-                SnapshotStore.newestNamedTerm(group),
+                raft.segments(),
+                snapshot.index(),
+                snapshot.term(),
                 config.members().stream().map(Member::node).toList(),
                 isVoter,
                 stored);

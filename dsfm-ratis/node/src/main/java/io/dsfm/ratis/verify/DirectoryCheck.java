@@ -7,13 +7,13 @@ import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.config.RestoredDirectory;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.node.join.JoinStateFile;
-import io.dsfm.ratis.node.log.DamagedLogException;
 import io.dsfm.ratis.node.log.SkipFile;
-import io.dsfm.ratis.node.log.StoredVote;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import io.dsfm.ratis.node.results.store.NewestResult;
 import io.dsfm.ratis.node.results.store.StoredResults;
-import io.dsfm.ratis.segment.SegmentSurvey;
+import io.dsfm.ratis.raft.segment.SegmentSurvey;
+import io.dsfm.ratis.raft.storage.DamagedLogException;
+import io.dsfm.ratis.raft.storage.StoredVote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -115,7 +115,7 @@ public final class DirectoryCheck {
 
     private void run() throws IOException {
         boolean hasJoined = checkMembership();
-        if (!Files.isDirectory(files.segments())) {
+        if (!Files.isDirectory(files.group().segments())) {
             if (hasJoined) {
                 damage.add(new Finding(
                         files.directory().resolve("raft") + " (this node's log and vote are missing)",
@@ -125,11 +125,11 @@ public final class DirectoryCheck {
             }
             return;
         }
-        SnapshotsCheck snapshots = SnapshotsCheck.of(identity, files.snapshotDirectories());
-        checkLog(files.segments(), snapshots);
+        SnapshotsCheck snapshots = SnapshotsCheck.of(identity, files.group().snapshotDirectories());
+        checkLog(files.group().segments(), snapshots);
         checkResults();
         try {
-            SkipFile.read(files.group());
+            SkipFile.read(files.group().path());
         } catch (DamagedDataException e) {
             damage.add(new Finding(e.file() + " (" + e.found() + ")", e.remedy()));
         }

@@ -5,7 +5,7 @@ import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
-import io.dsfm.ratis.segment.SegmentSurvey;
+import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.verify;
 import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ record SnapshotsCheck(int intact, @Nullable SnapshotHeader newest, List<String> 
         SnapshotHeader newest = null;
         int intact = 0;
         for (Path directory : directories) {
-            for (SnapshotStore.Stored stored : SnapshotStore.list(directory)) {
+            for (SnapshotName stored : SnapshotName.in(directory)) {
                 try {
                     SnapshotHeader head = head(stored.file(), identity);
                     newest = newest == null || head.index() > newest.index() ? head : newest;

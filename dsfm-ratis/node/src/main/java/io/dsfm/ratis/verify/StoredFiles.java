@@ -1,30 +1,20 @@
 package io.dsfm.ratis.verify;
 
-import io.dsfm.ratis.node.log.RatisSettings;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * The layout of a data directory.
- *
- * @param group Ratis's directory for the group, which does not exist before the node's first start
- */
-record StoredFiles(Path directory, Path group) {
+/** The layout of a data directory. */
+record StoredFiles(Path directory, RaftDirectory group) {
 
     static StoredFiles in(Path directory, String group) {
-        return new StoredFiles(directory, RatisSettings.directory(directory.resolve("raft"), group));
-    }
-
-    /** The directory with the log and the vote. */
-    Path segments() {
-        return group.resolve("current");
+        return new StoredFiles(directory, RaftDirectory.of(directory, group));
     }
 
     /** The directory with the result stream. */
@@ -32,23 +22,12 @@ record StoredFiles(Path directory, Path group) {
         return directory.resolve("stream");
     }
 
-    /** The directories with snapshots, including any left by an interrupted installation. */
-    List<Path> snapshotDirectories() throws IOException {
-        List<Path> directories = new ArrayList<>();
-        if (Files.isDirectory(group)) {
-            try (DirectoryStream<Path> found = Files.newDirectoryStream(group, "sm*")) {
-                found.forEach(directories::add);
-            }
-        }
-        return directories;
-    }
-
     /** Returns the size and modification time of each log and snapshot file, to detect concurrent changes. */
     SortedMap<Path, String> fingerprints() throws IOException {
         SortedMap<Path, String> fingerprints = new TreeMap<>();
-        List<Path> directories = snapshotDirectories();
-        if (Files.isDirectory(segments())) {
-            directories.add(segments());
+        List<Path> directories = group.snapshotDirectories();
+        if (Files.isDirectory(group.segments())) {
+            directories.add(group.segments());
         }
         for (Path each : directories) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(each)) {

@@ -7,11 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisMembers;
-import io.dsfm.ratis.peer.ElectionGuard;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberStatus;
+import io.dsfm.ratis.raft.ElectionGuard;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +49,7 @@ final class AddedAgainTest {
             removeAndEmpty(group, former);
             String first = group.awaitLeader();
             beginToAdd(group, former);
-            assertThat(RatisMembers.of(log(group, former)).votersNext()).contains(former);
+            assertThat(log(group, former).membership().votersNext()).contains(former);
             restart(group, former, isRestarted);
 
             group.stop(first);
@@ -102,7 +101,7 @@ final class AddedAgainTest {
             TestGroup.eventually("n2 leads", () -> leadsInstead(group, "n2", "n1"));
             removeAndEmpty(group, "n1");
             PendingAdd added = beginToAdd(group, "n1");
-            assertThat(RatisMembers.of(log(group, "n1")).votersNext()).containsExactly("n1");
+            assertThat(log(group, "n1").membership().votersNext()).containsExactly("n1");
             restart(group, "n1", isRestarted);
 
             assertGoesOn(group, "n1");
@@ -126,8 +125,7 @@ final class AddedAgainTest {
             restart(group, "n4", true);
             group.heal("n4");
             added.awaitAdded();
-            TestGroup.eventually(
-                    "it knows", () -> RatisMembers.of(log(group, "n4")).willHave("n4"));
+            TestGroup.eventually("it knows", () -> log(group, "n4").membership().willHave("n4"));
 
             group.isolate("n4");
             assertGoesOn(group, "n4");
@@ -179,7 +177,7 @@ final class AddedAgainTest {
         }
     }
 
-    private static RatisLog log(TestGroup group, String node) {
+    private static RatisReplica log(TestGroup group, String node) {
         return group.node(node).parts().log;
     }
 

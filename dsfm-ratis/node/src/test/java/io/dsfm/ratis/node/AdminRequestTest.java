@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisMembers;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,19 +26,19 @@ final class AdminRequestTest {
     @Test
     void aMembershipChangeCanStartWhileTheFailureOfTheLastOneIsHandled() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain").start()) {
-            RatisLog log = group.node(group.awaitLeader()).parts().log;
+            RatisReplica log = group.node(group.awaitLeader()).parts().log;
             List<Member> voters = group.config("n1").members();
             Member silent = new Member("n2", HostPort.parse("127.0.0.1:1"), HostPort.parse("127.0.0.1:2"));
 
-            CompletableFuture<Void> next = RatisMembers.of(log)
+            CompletableFuture<Void> next = log.membership()
                     .change(voters, List.of(silent))
                     .exceptionallyCompose(failure -> {
-                        assertThat(failure).hasCauseInstanceOf(ReconfigurationTimeoutException.class);
-                        return RatisMembers.of(log).describe(voters, List.of());
+                        assertThat(failure).hasCauseInstanceOf(TimeoutException.class);
+                        return log.membership().describe(voters, List.of());
                     });
 
             next.get(30, TimeUnit.SECONDS);
-            assertThat(RatisMembers.of(log).votersNext()).containsExactly("n1");
+            assertThat(log.membership().votersNext()).containsExactly("n1");
         }
     }
 

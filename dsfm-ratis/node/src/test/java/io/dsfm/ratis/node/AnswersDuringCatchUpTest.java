@@ -10,9 +10,9 @@ import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.peer.PeerMessage;
-import io.dsfm.ratis.peer.PeerRpcType;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
@@ -254,7 +254,7 @@ final class AnswersDuringCatchUpTest {
     /** Sends a heartbeat and a pre-vote request on the leader's link, behind whatever the leader has sent. */
     private void assertAnswersItsPeers() throws Exception {
         NodeParts leader = group.node(LEADER).parts();
-        byte[] preVote = leader.log.preVote(BEHIND, leader.log.lastEntry());
+        byte[] preVote = leader.log.elections().preVote(BEHIND, leader.log.lastEntry());
         byte[] heartbeat = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(RequestVoteRequestProto.parseFrom(preVote).getServerRequest())
                 .setLeaderTerm(leader.log.term())

@@ -49,7 +49,8 @@ final class ElectionGuardTest {
             executeEverywhereBut(group, behind);
 
             // In the name of the leader, so without pre-vote, and with a log as long as anyone's.
-            assertThat(group.node(behind).parts().log.startElection(leader)).isTrue();
+            assertThat(group.node(behind).parts().log.elections().startElection(leader))
+                    .isTrue();
 
             long term = termOf(group, behind);
             eventually(

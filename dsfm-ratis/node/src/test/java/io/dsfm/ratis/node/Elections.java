@@ -127,9 +127,9 @@ final class Elections implements AutoCloseable {
                 return;
             }
             if (view.term() == 0) {
-                node.log.startFirstElection();
+                node.log.elections().startFirstElection();
             } else {
-                node.log.startElection(Objects.requireNonNullElse(node.log.leaderId(), node.config.node()));
+                node.log.elections().startElection(Objects.requireNonNullElse(node.log.leaderId(), node.config.node()));
             }
         }
     }

@@ -8,22 +8,17 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.InstanceState;
-import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.log.LogWorkerThread;
-import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.DataVersion;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotProblems;
 import io.dsfm.ratis.node.snapshot.SnapshotSource;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
-import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.util.List;
@@ -36,15 +31,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import org.apache.ratis.server.RaftServerConfigKeys;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.statemachine.TransactionContext;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +39,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class ExecutionSnapshotTest extends ExecutionFixture {
 
-    private final SnapshotStore store = new SnapshotStore(IDENTITY);
+    private SnapshotStore store;
     /** Snapshots that are written, and wait until the test forces them to disk. */
     private final BlockingQueue<Runnable> seals = new LinkedBlockingQueue<>();
     /** Plays the group's coordination, which lets the node pause whenever it asks. */
@@ -125,7 +111,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         execution.onCommitted(new EntryId(1, 2));
         eventually("a result is released", () -> releasedSequence() == 1);
         drainedTasks();
-        assertThat(store.getSnapshotDir()).isEmptyDirectory();
+        assertThat(store.directory().snapshots()).isEmptyDirectory();
 
         seals.remove().run();
         awaitPublished(taking);
@@ -167,7 +153,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         seals.remove().run();
 
         eventually("it is written again", () -> !seals.isEmpty());
-        assertThat(store.getSnapshotDir()).isEmptyDirectory();
+        assertThat(store.directory().snapshots()).isEmptyDirectory();
         seals.remove().run();
         awaitPublished(taking);
     }
@@ -179,7 +165,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         awaitExecuted(1);
         CompletableFuture<Snapshots.Taken> failing = takeUntilWritten(snapshots);
 
-        Files.delete(store.getTmpDir().toPath().resolve("snapshot.1_1.aside"));
+        Files.delete(store.directory().temporary().resolve("snapshot.1_1.aside"));
         seals.remove().run();
 
         eventually("it has failed", failing::isDone);
@@ -224,8 +210,8 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         eventually("the result is stored", () -> execution.stream().isStored(1));
 
         assertThat(isRejected(snapshots, "other")).isTrue();
-        assertThat(store.getSnapshotDir()).isEmptyDirectory();
-        assertThat(store.getTmpDir()).isEmptyDirectory();
+        assertThat(store.directory().snapshots()).isEmptyDirectory();
+        assertThat(store.directory().temporary()).isEmptyDirectory();
 
         assertThat(isRejected(snapshots, "input")).isFalse();
         assertThat(store.latestIndex()).isEqualTo(2);
@@ -290,26 +276,28 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
     /** Ratis reports entries immediately and the snapshot only once it is installed, and waits for neither. */
     @Test
     void whatComesWhileAnInstalledSnapshotIsLoadedIsExecutedBehindIt() throws Exception {
-        Snapshots snapshots = snapshots();
+        snapshots();
         openSession();
         awaitExecuted(1);
-        GroupStateMachine machine = machine(snapshots);
+        SnapshotLoader loader = loader();
 
-        machine.pause();
-        Files.move(otherState(), store.getSnapshotDir().toPath().resolve("snapshot.2_280"));
+        loader.onInstalling();
+        Files.move(otherState(), store.directory().snapshots().resolve("snapshot.2_280"));
         log.entries.clear();
         log.start = 281;
-        TransactionContext first = append(machine, 281, 1);
+        execution.open(); // as every append does
+        submit(3, 281, 1);
         drainedTasks();
         drainedTasks(); // between the two the instance looks for an entry
         assertThat(instance.progress().index())
                 .as("it does not fit on the state before")
                 .isEqualTo(1);
-        machine.reinitialize();
+        loader.loadInstalled(loaded -> {});
         awaitExecuted(281);
-        TransactionContext second = append(machine, 282, 2);
-        machine.applyTransaction(first);
-        machine.applyTransaction(second);
+        execution.open(); // as every append does
+        submit(3, 282, 2);
+        execution.onCommitted(new EntryId(3, 281));
+        execution.onCommitted(new EntryId(3, 282));
 
         eventually("both have left", () -> execution.release().released().index() == 282);
         assertThat(releasedSequence()).isEqualTo(2);
@@ -318,69 +306,20 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
     /** Ratis keeps a log that is longer than the snapshot, whosever entries it has. */
     @Test
     void aLogWithOtherEntriesThanAnInstalledSnapshotEndsTheNode() throws Exception {
-        GroupStateMachine machine = machine(snapshots());
-        machine.pause();
-        Files.move(otherState(), store.getSnapshotDir().toPath().resolve("snapshot.2_280"));
+        snapshots();
+        SnapshotLoader loader = loader();
+        loader.onInstalling();
+        Files.move(otherState(), store.directory().snapshots().resolve("snapshot.2_280"));
         log.others.put(280L, 1L);
 
-        assertThatThrownBy(machine::reinitialize).hasMessageContaining("index=280, term=1, snapshot's term=2");
+        assertThatThrownBy(() -> loader.loadInstalled(loaded -> {}))
+                .hasMessageContaining("index=280, term=1, snapshot's term=2");
         assertThat(failures).hasSize(1);
         failures.clear();
     }
 
-    private GroupStateMachine machine(Snapshots snapshots) {
-        GroupStateMachine machine = new GroupStateMachine(
-                execution,
-                store,
-                snapshots,
-                new StartupRestore(execution, store, false),
-                new Members(List.of(), null),
-                new NobodyListens(),
-                new LogWorkerThread(),
-                (what, cause) -> failures.add(what));
-        machine.getLifeCycle().transition(LifeCycle.State.STARTING);
-        machine.getLifeCycle().transition(LifeCycle.State.RUNNING);
-        return machine;
-    }
-
-    private TransactionContext append(GroupStateMachine machine, long index, long number) {
-        byte[] input = LedgerMachine.input("input");
-        Input submit = new Input.Submit(CLIENT, 1, number, 0, false, 0, input.length);
-        ByteBuffer bytes = ByteBuffer.allocate(InputBatchCodec.HEADER_BYTES + InputBatchCodec.sizeBytes(submit));
-        InputBatchCodec.writeHeader(bytes, index, 1);
-        InputBatchCodec.write(bytes, submit, ByteBuffer.wrap(input));
-        LogEntryProto entry = LogEntryProto.newBuilder()
-                .setTerm(3)
-                .setIndex(index)
-                .setStateMachineLogEntry(
-                        StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(bytes.array())))
-                .build();
-        TransactionContext appended = machine.startTransaction(entry, RaftPeerRole.FOLLOWER);
-        log.entries.put(index, InputBatchCodec.decode(3, index, bytes.array()));
-        return appended;
-    }
-
-    private static final class NobodyListens implements GroupStateMachine.Listener {
-        @Override
-        public void onSnapshot(SnapshotStore.Stored snapshot) {}
-
-        @Override
-        public void onExecuted(Progress progress) {}
-
-        @Override
-        public void onReleased() {}
-
-        @Override
-        public void onGroupId(long groupId) {}
-
-        @Override
-        public void onLeaderChanged(Leader leader) {}
-
-        @Override
-        public void onLeader(long term, boolean leads) {}
-
-        @Override
-        public void onMember(EntryId entry) {}
+    private SnapshotLoader loader() {
+        return new SnapshotLoader(execution, store, () -> {}, (what, cause) -> failures.add(what));
     }
 
     private CompletableFuture<Snapshots.Taken> takeUntilWritten(Snapshots snapshots) {
@@ -399,12 +338,8 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
 
     private Snapshots snapshots(Runnable beforeSeal) throws IOException {
         execution.stream().start();
-        store.init(RaftStorage.newBuilder()
-                .setDirectory(directory.resolve("raft").toFile())
-                .setLogCorruptionPolicy(RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION)
-                .setOption(RaftStorage.StartupOption.FORMAT)
-                .setStorageFreeSpaceMin(SizeInBytes.valueOf("1MB"))
-                .build());
+        store = new SnapshotStore(new RaftDirectory(directory.resolve("raft")), IDENTITY);
+        store.open();
         running = new Snapshots(
                 NodeConfig.Snapshots.DEFAULT,
                 store,

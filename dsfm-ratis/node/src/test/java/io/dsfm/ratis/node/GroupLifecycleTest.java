@@ -18,8 +18,8 @@ import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.proto.MemberAction;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -111,20 +111,20 @@ final class GroupLifecycleTest {
                 group.start(voter);
             }
             group.awaitLeader();
-            List<RatisLog> logs =
+            List<RatisReplica> logs =
                     voters.stream().map(voter -> group.node(voter).parts().log).toList();
             TestGroup.eventually(
                     "all voters have the first entry",
                     () -> logs.stream().allMatch(log -> log.lastEntry().term() > 0));
-            logs.forEach(log -> log.setElectionsEnabled(false));
-            for (RatisLog log : logs) {
-                log.abandonElection(voters);
+            logs.forEach(log -> log.elections().setEnabled(false));
+            for (RatisReplica log : logs) {
+                log.elections().abandonElection(voters);
             }
 
             JoinCoordinator join = group.start("n4").parts().join;
             TestGroup.eventually(
                     "n4 has all replies", () -> !join.warnings().toString().contains("does not answer"));
-            logs.forEach(log -> log.setElectionsEnabled(true));
+            logs.forEach(log -> log.elections().setEnabled(true));
 
             await("n4", OBSERVER);
         }

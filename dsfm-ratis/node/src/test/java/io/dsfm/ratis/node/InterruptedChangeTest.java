@@ -7,9 +7,10 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.proto.MemberAction;
+import io.dsfm.ratis.raft.Membership;
+import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -56,9 +57,9 @@ final class InterruptedChangeTest {
             String next = group.awaitLeaderOtherThan("n1");
             assertServes(group, next);
             assertThat(group.voters(next)).containsExactly(voters.split(" ", -1));
-            assertThat(RatisMembers.of(log(group, next)).willHave(NEW)).isEqualTo(learners.equals(NEW));
+            assertThat(log(group, next).membership().willHave(NEW)).isEqualTo(learners.equals(NEW));
             for (String removed : List.of("n4", NEW)) {
-                if (!RatisMembers.of(log(group, next)).willHave(removed)) {
+                if (!log(group, next).membership().willHave(removed)) {
                     addAgain(group, removed);
                 }
             }
@@ -87,15 +88,15 @@ final class InterruptedChangeTest {
             }
             var unused = client.submit(input("uncommitted"));
             Supplier<CompletableFuture<byte[]>> again = first.get(30, TimeUnit.SECONDS);
-            var change = RatisMembers.of(log(group, leader)).change(members(group, "n1 n2 n3"), List.of());
+            var change = log(group, leader).membership().change(members(group, "n1 n2 n3"), List.of());
             TestGroup.eventually(
                     "the change has begun",
-                    () -> !RatisMembers.of(log(group, follower)).willHave(NEW));
+                    () -> !log(group, follower).membership().willHave(NEW));
 
             again.get().get(30, TimeUnit.SECONDS);
 
             assertThat(change).isNotCompleted();
-            assertThat(RatisMembers.of(log(group, follower)).willHave(NEW)).isFalse();
+            assertThat(log(group, follower).membership().willHave(NEW)).isFalse();
         }
     }
 
@@ -126,11 +127,11 @@ final class InterruptedChangeTest {
             addWithRestart(group);
             String leader = beginPromotion(group);
             TestGroup.eventually("it has noticed", () -> group.voters(NEW).contains(NEW));
-            RatisLog log = log(group, NEW);
-            assertThat(RatisMembers.of(log).isListener()).isFalse();
+            RatisReplica log = log(group, NEW);
+            assertThat(log.role()).isNotEqualTo(RaftStatus.Role.LISTENER);
             long term = log.term();
 
-            log.startElection(leader);
+            log.elections().startElection(leader);
 
             assertThat(log.term()).isEqualTo(term);
         }
@@ -178,14 +179,14 @@ final class InterruptedChangeTest {
     }
 
     /** Leaves the voters in joint consensus, because the leader gets no acknowledgements. Returns the leader. */
-    private static String begin(TestGroup group, Function<RatisMembers, CompletableFuture<Void>> change) {
+    private static String begin(TestGroup group, Function<Membership, CompletableFuture<Void>> change) {
         group.awaitCaughtUp();
         String leader = group.awaitLeader();
         for (String follower : group.othersThan(leader)) {
             group.partition()
                     .surroundAppends(follower, append -> append.get().thenCompose(reply -> new CompletableFuture<>()));
         }
-        CompletableFuture<Void> unused = change.apply(RatisMembers.of(log(group, leader)));
+        CompletableFuture<Void> unused = change.apply(log(group, leader).membership());
         // Only the new voters: a node that is being removed gets the entry last, if at all.
         for (RaftPeer voter : log(group, leader).division().getRaftConf().getCurrentPeers()) {
             RaftServer.Division division = log(group, voter.getId().toString()).division();
@@ -209,7 +210,7 @@ final class InterruptedChangeTest {
         }
     }
 
-    private static RatisLog log(TestGroup group, String node) {
+    private static RatisReplica log(TestGroup group, String node) {
         return group.node(node).parts().log;
     }
 }

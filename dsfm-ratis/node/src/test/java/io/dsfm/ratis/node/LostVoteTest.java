@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.node.log.StoredVote;
+import io.dsfm.ratis.raft.storage.StoredVote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

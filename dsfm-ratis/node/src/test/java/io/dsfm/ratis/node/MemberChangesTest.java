@@ -9,7 +9,6 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.node.membership.MemberChanges;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
@@ -94,7 +93,7 @@ final class MemberChangesTest {
 
             changes.remove("n5").thenCompose(done -> changes.remove("n4")).get(30, TimeUnit.SECONDS);
 
-            assertThat(RatisMembers.of(group.node(leader).parts().log).willHave("n5"))
+            assertThat(group.node(leader).parts().log.membership().willHave("n5"))
                     .isFalse();
         }
     }

@@ -13,16 +13,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.apache.ratis.metrics.MetricRegistries;
-import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
-import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,30 +72,6 @@ final class MonitoringTest {
             assertThat(all)
                     .containsPattern(
                             "dsfm_release_seconds_count\\{group=\"test\",level=\"committed\",node=\"n\\d\"} 1\n");
-        }
-    }
-
-    /** Ratis's default timers take a quarter of a single request's CPU time. */
-    @Test
-    void whatRatisTimesForEachEntryCostsLittle() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain").start();
-                GroupClient client = group.client()) {
-            int entries = 50;
-            for (int i = 0; i < entries; i++) {
-                client.submit(input("one")).get(30, TimeUnit.SECONDS);
-            }
-
-            List<Timer> busy = MetricRegistries.global().getMetricRegistries().stream()
-                    .flatMap(registry -> ((RatisMetricRegistryImpl) registry)
-                            .getDropWizardMetricRegistry().getTimers().values().stream())
-                    .filter(timer -> timer.getCount() >= entries)
-                    .toList();
-
-            assertThat(busy)
-                    .hasSizeGreaterThan(RatisMetric.values().length / 4)
-                    .allSatisfy(
-                            timer -> assertThat(timer.getSnapshot().getClass().getEnclosingClass())
-                                    .isEqualTo(HdrReservoir.class));
         }
     }
 

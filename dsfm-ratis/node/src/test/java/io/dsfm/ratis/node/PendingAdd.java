@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.node.log.RatisMembers;
+import io.dsfm.ratis.raft.Membership;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -42,7 +42,7 @@ final class PendingAdd {
             }
             return isDone;
         }
-        RatisMembers members = RatisMembers.of(group.node(group.awaitLeader()).parts().log);
+        Membership members = group.node(group.awaitLeader()).parts().log.membership();
         if (!members.areInForce()) {
             return false; // the next leader is completing the change
         }

@@ -2,9 +2,9 @@ package io.dsfm.ratis.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.peer.ListenerTimer;
 import io.dsfm.ratis.proto.MemberAction;
+import io.dsfm.ratis.raft.rpc.ListenerTimer;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import java.nio.file.Path;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
@@ -52,11 +52,11 @@ final class PromotionTest {
             group.join("n4", "plain");
             group.change(MemberAction.ADD_MEMBER, "n4");
             group.promote("n4");
-            RatisLog log = group.node("n4").parts().log;
+            RatisReplica log = group.node("n4").parts().log;
             TestGroup.eventually("it follows", () -> log.division().getInfo().isFollower());
 
             long later = log.term() + 5;
-            log.advanceTerm(later);
+            log.elections().advanceTerm(later);
 
             TestGroup.eventually(
                     "it has an entry of a later leader", () -> log.lastEntry().term() > later);

@@ -30,6 +30,7 @@ import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
+import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.thread.Wake;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -338,7 +339,7 @@ final class QueriesTest {
         }
     }
 
-    private final class ModelLog implements EntryFeed.LogReader {
+    private final class ModelLog implements LogReader {
 
         @Override
         public @Nullable InputBatch read(long index) {

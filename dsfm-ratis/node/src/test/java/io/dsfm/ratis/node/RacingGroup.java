@@ -9,12 +9,12 @@ import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.pause.Pause;
 import io.dsfm.ratis.pause.ThreadedLinks;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeKind;
+import io.dsfm.ratis.raft.server.RatisReplica;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
@@ -144,7 +144,12 @@ final class RacingGroup implements AutoCloseable {
     /** Starts an election as fast failover does, and waits for its outcome. */
     void campaign(String node) throws Exception {
         NodeParts candidate = parts(node);
-        Pause.on(node, () -> candidate.log.startElection(Objects.requireNonNullElse(candidate.log.leaderId(), node)));
+        Pause.on(
+                node,
+                () -> candidate
+                        .log
+                        .elections()
+                        .startElection(Objects.requireNonNullElse(candidate.log.leaderId(), node)));
         await(() -> !candidate.log.division().getInfo().isCandidate());
     }
 
@@ -156,8 +161,8 @@ final class RacingGroup implements AutoCloseable {
 
     /** Checks that {@code voter} would not vote for {@code candidate}, whose log is behind its own. */
     void requireRejected(String candidate, String voter) throws Exception {
-        RatisLog log = parts(candidate).log;
-        byte[] request = RequestVoteRequestProto.parseFrom(log.preVote(voter, log.lastEntry())).toBuilder()
+        RatisReplica log = parts(candidate).log;
+        byte[] request = RequestVoteRequestProto.parseFrom(log.elections().preVote(voter, log.lastEntry())).toBuilder()
                 .setPreVote(false)
                 .build()
                 .toByteArray();
@@ -297,7 +302,7 @@ final class RacingGroup implements AutoCloseable {
     private void requireOneLeaderPerTerm() {
         List<Long> terms = new ArrayList<>();
         for (String node : nodes.keySet()) {
-            RatisLog log = parts(node).log;
+            RatisReplica log = parts(node).log;
             synchronized (log.division()) {
                 if (log.isLeader()) {
                     terms.add(log.term());

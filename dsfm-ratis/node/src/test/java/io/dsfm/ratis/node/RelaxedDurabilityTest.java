@@ -3,9 +3,9 @@ package io.dsfm.ratis.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.node.log.Durability;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.OutcomeKind;
+import io.dsfm.ratis.raft.Durability;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

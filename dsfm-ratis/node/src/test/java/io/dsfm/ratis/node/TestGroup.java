@@ -14,12 +14,12 @@ import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
-import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.tls.ClientTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -461,7 +461,7 @@ final class TestGroup implements AutoCloseable {
 
     /** Lists a directory in a node's Raft storage, which unlike a walk is safe while the node deletes files. */
     List<Path> raftFiles(String node, String folder, String pattern) {
-        Path storage = RatisSettings.directory(directory.resolve(node).resolve("raft"), name);
+        Path storage = RaftDirectory.of(directory.resolve(node), name).path();
         try (Stream<Path> files = Files.list(storage.resolve(folder))) {
             return files.filter(file -> file.getFileName().toString().matches(pattern))
                     .toList();

@@ -3,8 +3,8 @@ package io.dsfm.ratis.node.backup;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,7 +26,7 @@ public final class BackupSender implements AutoCloseable {
 
     private static final long CHECK_NANOS = 5_000_000;
 
-    private final Path group;
+    private final RaftDirectory group;
     private final Supplier<Origin> origin;
     private final LongSupplier settledIndex;
     private final Duration timeout;
@@ -36,11 +36,10 @@ public final class BackupSender implements AutoCloseable {
     /**
      * Creates a sender.
      *
-     * @param group Ratis's directory for the group
      * @param settledIndex the highest index that is both committed and fsynced
      * @param timeout how long a backup waits for the next request, and for the log to reach the requested index
      */
-    public BackupSender(Path group, Supplier<Origin> origin, LongSupplier settledIndex, Duration timeout) {
+    public BackupSender(RaftDirectory group, Supplier<Origin> origin, LongSupplier settledIndex, Duration timeout) {
         this.group = group;
         this.origin = origin;
         this.settledIndex = settledIndex;

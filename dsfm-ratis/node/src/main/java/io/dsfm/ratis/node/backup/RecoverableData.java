@@ -11,16 +11,15 @@ import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.node.backup.SnapshotAndLog.Extent;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.node.join.JoinStateFile;
-import io.dsfm.ratis.node.log.RatisLogReader;
-import io.dsfm.ratis.node.log.RatisSettings;
 import io.dsfm.ratis.node.results.store.NewestResult;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
-import io.dsfm.ratis.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.segment.StoredEntry;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * How much of a stopped node's data is intact.
@@ -48,7 +47,7 @@ public record RecoverableData(
      */
     public static RecoverableData of(Path directory) throws IOException, DamagedDataException {
         DataIdentity owner = DataIdentity.read(directory);
-        try (SnapshotAndLog stored = SnapshotAndLog.open(group(directory, owner), Extent.SALVAGE)) {
+        try (SnapshotAndLog stored = SnapshotAndLog.open(RaftDirectory.of(directory, owner.group()), Extent.SALVAGE)) {
             Reading reading = new Reading(stored.covered());
             InputStream snapshot = stored.snapshotFile();
             if (snapshot != null) {
@@ -83,10 +82,6 @@ public record RecoverableData(
         }
     }
 
-    private static Path group(Path directory, DataIdentity owner) {
-        return RatisSettings.directory(directory.resolve("raft"), owner.group());
-    }
-
     private static JoinState joinState(Path directory) throws IOException {
         JoinState unknown = JoinState.empty(0).withStatus(JoinStatus.FULL);
         try {
@@ -105,7 +100,7 @@ public record RecoverableData(
     public void backUp(OutputStream out) throws IOException, DamagedDataException {
         Origin origin = new Origin(
                 owner.group(), joinState.identity(), owner.node(), owner.application(), owner.specificationVersion());
-        StoredBackup.write(group(directory, owner), Extent.SALVAGE, origin, last.index(), out);
+        StoredBackup.write(RaftDirectory.of(directory, owner.group()), Extent.SALVAGE, origin, last.index(), out);
     }
 
     private static final class Reading {
@@ -122,9 +117,9 @@ public record RecoverableData(
             releasedSequence = head.sequence();
         }
 
-        boolean onEntry(LogEntryProto entry) {
-            if (entry.hasStateMachineLogEntry()) {
-                InputBatch batch = RatisLogReader.decode(entry);
+        boolean onEntry(StoredEntry entry) {
+            if (entry.hasInputs()) {
+                InputBatch batch = entry.decode();
                 timestampNanos = Math.max(timestampNanos, batch.timestampNanos());
                 for (Input input : batch.inputs()) {
                     if (input instanceof Input.Checkpoint checkpoint) {
@@ -132,7 +127,7 @@ public record RecoverableData(
                     }
                 }
             }
-            last = new EntryId(entry.getTerm(), entry.getIndex());
+            last = new EntryId(entry.term(), entry.index());
             return true;
         }
     }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.RestoredDirectory;
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.Replica;
@@ -15,10 +16,10 @@ import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
 import io.dsfm.ratis.node.join.JoinStateFile;
-import io.dsfm.ratis.node.log.RatisSettings;
-import io.dsfm.ratis.node.log.StoredVote;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.version.Builds;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -153,19 +154,19 @@ public final class Restore {
     }
 
     private void write(Path directory, Replica replica, long identity) throws IOException {
-        Path raft = directory.resolve("raft");
-        Path group = RatisSettings.directory(raft, config.group());
-        Path snapshots = Files.createDirectories(group.resolve("sm"));
-        Path segments = Files.createDirectories(group.resolve("current"));
+        RaftDirectory group = RaftDirectory.of(directory, config.group());
+        Path snapshots = Files.createDirectories(group.snapshots());
+        Path segments = Files.createDirectories(group.segments());
         SnapshotFile.write(
-                snapshots.resolve("snapshot." + replica.lastTerm() + "_" + replica.lastIndex()),
+                group.snapshot(new EntryId(replica.lastTerm(), replica.lastIndex()))
+                        .file(),
                 new SnapshotFile.Identity(config.group(), config.application(), replica.version()),
                 replica::writeSnapshot);
         new StoredVote(firstTerm(replica), StoredVote.NO_VOTE).write(segments);
         JoinStateFile.write(
                 directory, new JoinState(JoinStatus.FULL, JoinStateFile.newDirectoryId(), identity, Set.of()));
         CleanShutdownFile.write(directory, new Watermark(replica.lastTerm(), replica.lastIndex(), replica.sequence()));
-        for (Path path : new Path[] {snapshots, segments, group, raft}) {
+        for (Path path : new Path[] {snapshots, segments, group.path(), group.storage()}) {
             DurableFile.force(path);
         }
     }

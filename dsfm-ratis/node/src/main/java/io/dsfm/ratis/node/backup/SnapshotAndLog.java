@@ -4,13 +4,12 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.disk.StepwiseTruncation;
-import io.dsfm.ratis.node.log.RatisLogReader;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
-import io.dsfm.ratis.node.snapshot.SnapshotStore.Stored;
-import io.dsfm.ratis.segment.DamagedSegmentException;
-import io.dsfm.ratis.segment.OpenSegments;
-import io.dsfm.ratis.segment.SegmentFile.EntryReader;
+import io.dsfm.ratis.raft.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.segment.OpenSegments;
+import io.dsfm.ratis.raft.segment.SegmentFile.EntryReader;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +17,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,13 +34,16 @@ final class SnapshotAndLog implements Closeable {
     /** Retries for an apparent gap: the node may take a snapshot and purge the log after the snapshots were listed. */
     private static final int ATTEMPTS_DAMAGED = 3;
 
-    private final @Nullable Stored snapshot;
+    private final @Nullable SnapshotName snapshot;
     private final @Nullable FileChannel snapshotFile;
     private final int snapshotVersion;
     private final OpenSegments log;
 
     private SnapshotAndLog(
-            @Nullable Stored snapshot, @Nullable FileChannel snapshotFile, int snapshotVersion, OpenSegments log) {
+            @Nullable SnapshotName snapshot,
+            @Nullable FileChannel snapshotFile,
+            int snapshotVersion,
+            OpenSegments log) {
         this.snapshot = snapshot;
         this.snapshotFile = snapshotFile;
         this.snapshotVersion = snapshotVersion;
@@ -62,10 +63,9 @@ final class SnapshotAndLog implements Closeable {
     /**
      * Opens an intact snapshot and the log after it, or the log alone if it was never purged.
      *
-     * @param group Ratis's directory for the group
      * @throws DamagedDataException if neither exists
      */
-    static SnapshotAndLog open(Path group, Extent extent) throws IOException, DamagedDataException {
+    static SnapshotAndLog open(RaftDirectory group, Extent extent) throws IOException, DamagedDataException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return openOnce(group, extent);
@@ -81,9 +81,10 @@ final class SnapshotAndLog implements Closeable {
         }
     }
 
-    private static SnapshotAndLog openOnce(Path group, Extent extent) throws IOException, DamagedDataException {
+    private static SnapshotAndLog openOnce(RaftDirectory group, Extent extent)
+            throws IOException, DamagedDataException {
         // List the snapshots first, so that the log reaches back to at least one of them despite a purge.
-        List<Stored> snapshots = SnapshotStore.listAll(group);
+        List<SnapshotName> snapshots = group.allSnapshots();
         if (extent == Extent.FROM_OLDEST) {
             SnapshotAndLog all = open(group, null, extent);
             if (all != null) {
@@ -92,7 +93,7 @@ final class SnapshotAndLog implements Closeable {
             Collections.reverse(snapshots);
         }
         List<String> damaged = new ArrayList<>();
-        for (Stored stored : snapshots) {
+        for (SnapshotName stored : snapshots) {
             try {
                 SnapshotAndLog opened = open(group, stored, extent);
                 if (opened != null) {
@@ -109,7 +110,7 @@ final class SnapshotAndLog implements Closeable {
             return all;
         }
         throw new DamagedDataException(
-                group,
+                group.path(),
                 "no intact snapshot from which the log continues" + (damaged.isEmpty() ? "" : ", damaged: " + damaged),
                 "use the data of another node");
     }
@@ -121,10 +122,10 @@ final class SnapshotAndLog implements Closeable {
      * @return null if the log does not continue from the snapshot
      * @throws IOException if the snapshot is corrupt
      */
-    private static @Nullable SnapshotAndLog open(Path group, @Nullable Stored snapshot, Extent extent)
+    private static @Nullable SnapshotAndLog open(RaftDirectory group, @Nullable SnapshotName snapshot, Extent extent)
             throws IOException {
         OpenSegments log = OpenSegments.after(
-                group.resolve("current"), snapshot == null ? -1 : snapshot.index(), extent == Extent.SALVAGE);
+                group.segments(), snapshot == null ? -1 : snapshot.index(), extent == Extent.SALVAGE);
         boolean isUsable =
                 (extent == Extent.SALVAGE || log.missing().isEmpty()) && (snapshot != null || !log.isEmpty());
         FileChannel file = null;
@@ -170,10 +171,10 @@ final class SnapshotAndLog implements Closeable {
         int[] version = {snapshotVersion};
         if (snapshot == null && throughIndex > 0) {
             log.read(0, entry -> {
-                if (entry.hasStateMachineLogEntry()) {
-                    version[0] = RatisLogReader.decode(entry).versionBefore();
+                if (entry.hasInputs()) {
+                    version[0] = entry.decode().versionBefore();
                 }
-                return version[0] == Versions.ANY && entry.getIndex() < throughIndex;
+                return version[0] == Versions.ANY && entry.index() < throughIndex;
             });
         }
         return version[0];
@@ -196,11 +197,11 @@ final class SnapshotAndLog implements Closeable {
         }
         EntryId covered = covered();
         log.read(covered.index(), entry -> {
-            if (entry.getIndex() > covered.index()) {
+            if (entry.index() > covered.index()) {
                 return reader.onEntry(entry);
             }
             // A different term means uncommitted entries of a deposed leader, which the next start discards.
-            return entry.getTerm() == covered.term();
+            return entry.term() == covered.term();
         });
     }
 

@@ -9,11 +9,11 @@ import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.node.backup.format.BackupWriter;
 import io.dsfm.ratis.node.log.SkipFile;
-import io.dsfm.ratis.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 
 /**
@@ -28,19 +28,19 @@ public final class StoredBackup {
     /**
      * Writes a snapshot and the log after it. The node may be running.
      *
-     * @param group Ratis's directory for the group
      * @param isFromOldest whether to start from the oldest available data instead of the newest snapshot
      * @param origin its version is used if neither the snapshot nor the log records one
      * @param throughIndex the last entry to include, which must be on disk. A snapshot beyond it is included whole
      * @param out neither flushed nor closed
      * @throws DamagedDataException if an entry up to {@code throughIndex} is corrupt or missing
      */
-    public static void write(Path group, boolean isFromOldest, Origin origin, long throughIndex, OutputStream out)
+    public static void write(
+            RaftDirectory group, boolean isFromOldest, Origin origin, long throughIndex, OutputStream out)
             throws IOException, DamagedDataException {
         write(group, isFromOldest ? Extent.FROM_OLDEST : Extent.FROM_NEWEST, origin, throughIndex, out);
     }
 
-    static void write(Path group, Extent extent, Origin origin, long throughIndex, OutputStream out)
+    static void write(RaftDirectory group, Extent extent, Origin origin, long throughIndex, OutputStream out)
             throws IOException, DamagedDataException {
         try (SnapshotAndLog stored = SnapshotAndLog.open(group, extent)) {
             InputStream snapshot = stored.snapshotFile();
@@ -57,7 +57,7 @@ public final class StoredBackup {
                 writer.snapshot(snapshot, snapshotBytes);
             }
             if (stored.covered().index() < throughIndex) {
-                writeLog(stored, SkipFile.read(group), throughIndex, writer);
+                writeLog(stored, SkipFile.read(group.path()), throughIndex, writer);
             }
             writer.end();
         } catch (DamagedSegmentException e) {
@@ -69,13 +69,13 @@ public final class StoredBackup {
             throws IOException, DamagedDataException, DamagedSegmentException {
         long[] last = {stored.covered().index()};
         stored.read(entry -> {
-            last[0] = entry.getIndex();
-            if (entry.hasStateMachineLogEntry()) {
-                byte[] inputs = entry.getStateMachineLogEntry().getLogData().toByteArray();
-                writer.entry(new BackupEntry(
-                        entry.getTerm(), entry.getIndex(), skips.apply(entry.getTerm(), entry.getIndex(), inputs)));
+            last[0] = entry.index();
+            if (entry.hasInputs()) {
+                byte[] inputs = entry.inputs();
+                writer.entry(
+                        new BackupEntry(entry.term(), entry.index(), skips.apply(entry.term(), entry.index(), inputs)));
             }
-            return entry.getIndex() < throughIndex;
+            return entry.index() < throughIndex;
         });
         if (last[0] < throughIndex) {
             throw new IOException(

@@ -3,9 +3,9 @@ package io.dsfm.ratis.node.coordination;
 import io.dsfm.ratis.core.CatchUpTracker;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.peer.LeaderLease;
+import io.dsfm.ratis.raft.LeaderLease;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,7 @@ public final class CatchUpProtocol {
     private static final long EAGER_NANOS = Duration.ofSeconds(10).toNanos();
 
     private final ProgressSender sender;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Execution execution;
     private final LeaderLease lease;
     private final Duration tolerance;
@@ -33,7 +33,8 @@ public final class CatchUpProtocol {
     private volatile long heardNanos = startNanos;
     private volatile long excusedUntilNanos = startNanos;
 
-    CatchUpProtocol(ProgressSender sender, RatisLog log, Execution execution, LeaderLease lease, Duration electionMax) {
+    CatchUpProtocol(
+            ProgressSender sender, RaftStatus log, Execution execution, LeaderLease lease, Duration electionMax) {
         this.sender = sender;
         this.log = log;
         this.execution = execution;

@@ -3,13 +3,13 @@ package io.dsfm.ratis.node.coordination;
 import io.dsfm.ratis.core.FallbackPoll;
 import io.dsfm.ratis.core.FallbackPoll.Question;
 import io.dsfm.ratis.core.FallbackVerdict;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.FallbackPeers;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,10 +27,10 @@ final class FallbackProtocol implements FallbackPeers {
     private final String self;
     private final Members members;
     private final PeerNetwork network;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Execution execution;
 
-    FallbackProtocol(String self, Members members, PeerNetwork network, RatisLog log, Execution execution) {
+    FallbackProtocol(String self, Members members, PeerNetwork network, RaftStatus log, Execution execution) {
         this.self = self;
         this.members = members;
         this.network = network;

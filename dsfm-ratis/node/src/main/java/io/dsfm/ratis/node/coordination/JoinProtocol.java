@@ -8,10 +8,10 @@ import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
 import io.dsfm.ratis.node.join.JoinCoordinator;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.membership.MembershipVersion;
 import io.dsfm.ratis.node.recovery.RecoveryState;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +26,7 @@ final class JoinProtocol {
     private final JoinCoordinator join;
     private final RecoveryState recovery;
     private final Members members;
-    private final RatisLog log;
+    private final RaftStatus log;
     /** Whether a node has certainly never voted in this group. Called only on the leader. */
     private final Predicate<String> hasNeverVoted;
 
@@ -35,7 +35,7 @@ final class JoinProtocol {
             JoinCoordinator join,
             RecoveryState recovery,
             Members members,
-            RatisLog log,
+            RaftStatus log,
             Predicate<String> hasNeverVoted) {
         this.sender = sender;
         this.join = join;

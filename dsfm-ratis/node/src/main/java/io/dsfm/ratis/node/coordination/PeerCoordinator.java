@@ -15,9 +15,6 @@ import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.join.Rivals;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
-import io.dsfm.ratis.node.log.MemberList;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.TruncationGuard;
 import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.node.membership.MemberChanges;
 import io.dsfm.ratis.node.membership.Members;
@@ -29,18 +26,19 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.SkipAgent;
 import io.dsfm.ratis.node.release.Snapshots;
-import io.dsfm.ratis.peer.AppendGate;
 import io.dsfm.ratis.peer.ClientAddresses;
-import io.dsfm.ratis.peer.ElectionGuard;
-import io.dsfm.ratis.peer.GroupTime;
-import io.dsfm.ratis.peer.LeaderLease;
-import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerListener;
 import io.dsfm.ratis.peer.PeerNetwork;
-import io.dsfm.ratis.peer.PeerWiring;
-import io.dsfm.ratis.peer.ReplicationDelay;
-import io.dsfm.ratis.peer.SnapshotListener;
 import io.dsfm.ratis.peer.socket.PeerSockets;
+import io.dsfm.ratis.raft.AppendGate;
+import io.dsfm.ratis.raft.ElectionGuard;
+import io.dsfm.ratis.raft.GroupTime;
+import io.dsfm.ratis.raft.LeaderLease;
+import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.PeerListener;
+import io.dsfm.ratis.raft.PeerWiring;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.raft.ReplicationDelay;
+import io.dsfm.ratis.raft.SnapshotListener;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.ratis.tls.NodeTls;
@@ -61,7 +59,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,7 +88,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     private final NodeLifecycle lifecycle;
     private final Members members;
     private final PeerNetwork network;
-    private final RatisLog log;
+    private final Raft log;
     private final Execution execution;
     private final RecoveryState recovery;
     private final JoinCoordinator join;
@@ -103,7 +100,6 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     private final ScheduledExecutorService executor =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("peering"));
     private final AppendGate appendGate = new AppendGate();
-    private final TruncationGuard truncationGuard = new TruncationGuard();
     private final FollowerTracker followers = new FollowerTracker();
     private final MembershipTracker membership;
     private final MemberChanges changes;
@@ -149,7 +145,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
             JoinCoordinator join,
             LeaderLease lease,
             ReplicationDelay replicationDelay,
-            RatisLog log,
+            Raft log,
             Execution execution,
             Snapshots snapshots,
             SkipAgent skips,
@@ -179,7 +175,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
                 self, members, membership, followers, network, join::excludesLegacyNodes, log, executor);
 
         failover = new FastFailover(
-                node, members::voters, log, new LogProbe(network, log), this::isFitToLead, executor, fatal);
+                node, members::voters, log, new LogProbe(network, log.elections()), this::isFitToLead, executor, fatal);
         division = new DivisionMonitor(config, members, membership, log, TICK_MILLIS, listener::onRemoved, fatal);
         guard = new VoteGuard(node, members, recovery, votes, log, execution, division, failover);
 
@@ -228,7 +224,16 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
 
     /** Returns the hooks through which the Ratis server's RPCs pass. */
     public PeerWiring wiring(SnapshotListener snapshots, GroupTime time) {
-        return new PeerWiring(network, guard, lease, this, replicationDelay, appendGate, snapshots, time);
+        return new PeerWiring(
+                network,
+                guard,
+                lease,
+                this,
+                replicationDelay,
+                appendGate,
+                snapshots,
+                time,
+                execution.stream().foundIndex());
     }
 
     public ElectionGuard guard() {
@@ -276,11 +281,6 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     /** Returns the length of the current or most recent period without a leader. */
     public long leaderlessMillis() {
         return leaderlessMillis;
-    }
-
-    /** Records that an earlier run of this node knew the log to be committed up to {@code index}. */
-    public void onCommittedBefore(long index) {
-        truncationGuard.onKnown(index);
     }
 
     /** Called once Ratis has started and may campaign. */
@@ -492,7 +492,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
                     .orElse(self);
             return listed.role() == NodeConfig.Role.OBSERVER ? NodeState.OBSERVER : NodeState.LEARNER;
         }
-        return switch (log.division().getInfo().getCurrentRole()) {
+        return switch (log.role()) {
             case LEADER -> NodeState.LEADER;
             case CANDIDATE -> NodeState.CANDIDATE;
             default -> NodeState.FOLLOWER;
@@ -504,7 +504,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
         try {
             boolean hasJoined = join.tryParticipate(
                     term -> {
-                        log.advanceTerm(term);
+                        log.elections().advanceTerm(term);
                         guard.onVoted(term, self.node());
                     },
                     network.hasHeardCallers());
@@ -515,7 +515,7 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
             }
             if (isElectionDeferred && canLeadAlone() && log.isStarted()) {
                 isElectionDeferred = false;
-                log.startFirstElection();
+                log.elections().startFirstElection();
             }
             join.onProgress();
             if (hasJoined && join.isFounder()) {
@@ -533,24 +533,6 @@ public final class PeerCoordinator implements PeerListener, AutoCloseable {
     /** Sends a poll, which the leader answers with {@link Kind#REMOVED} if this node is no longer a member. */
     private void askWhetherRemoved() {
         sender.others().forEach(node -> sender.send(node, Kind.ASK, EntryId.NONE, NO_POLL));
-    }
-
-    @Override
-    public void onEntriesOffered(String leader, long leaderTerm, List<LogEntryProto> entries) throws PeerException {
-        EntryId truncated =
-                truncationGuard.findTruncated(entries, log.division().getRaftLog());
-        // Conflicting entries from a deposed leader are harmless, because Ratis rejects them.
-        if (truncated != null && leaderTerm >= log.term()) {
-            String message =
-                    "the leader's log would overwrite committed entries, so this node stops and leaves its data"
-                            + " unchanged; other nodes have lost their data or were restored from an old copy: leader="
-                            + leader
-                            + ", entry=" + truncated + ", leader's entry="
-                            + entries.get(0).getTerm() + "/" + entries.get(0).getIndex();
-            PeerException refused = new PeerException(message);
-            fatal.onFatal(message, refused);
-            throw refused;
-        }
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.dsfm.ratis.node.coordination;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,7 @@ final class ProgressProtocol {
     private record Report(String leader, EntryId executed, int period) {}
 
     private final ProgressSender sender;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Execution execution;
     private final RecoveryState recovery;
     private final FollowerTracker followers;
@@ -37,7 +37,7 @@ final class ProgressProtocol {
 
     ProgressProtocol(
             ProgressSender sender,
-            RatisLog log,
+            RaftStatus log,
             Execution execution,
             RecoveryState recovery,
             FollowerTracker followers,

@@ -2,13 +2,13 @@ package io.dsfm.ratis.node.coordination;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.membership.MembershipVersion;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
 
 /**
@@ -25,7 +25,7 @@ final class ProgressSender {
     private final String self;
     private final Members members;
     private final PeerNetwork network;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Execution execution;
     private final RecoveryState recovery;
     private volatile boolean isLeader;
@@ -36,7 +36,7 @@ final class ProgressSender {
             String self,
             Members members,
             PeerNetwork network,
-            RatisLog log,
+            RaftStatus log,
             Execution execution,
             RecoveryState recovery) {
         this.self = self;

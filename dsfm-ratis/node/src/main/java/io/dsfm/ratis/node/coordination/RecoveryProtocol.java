@@ -2,10 +2,10 @@ package io.dsfm.ratis.node.coordination;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.membership.MembershipVersion;
 import io.dsfm.ratis.node.recovery.RecoveryState;
+import io.dsfm.ratis.raft.RaftStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,10 +18,10 @@ final class RecoveryProtocol {
 
     private final ProgressSender sender;
     private final Members members;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final RecoveryState recovery;
 
-    RecoveryProtocol(ProgressSender sender, Members members, RatisLog log, RecoveryState recovery) {
+    RecoveryProtocol(ProgressSender sender, Members members, RaftStatus log, RecoveryState recovery) {
         this.sender = sender;
         this.members = members;
         this.log = log;

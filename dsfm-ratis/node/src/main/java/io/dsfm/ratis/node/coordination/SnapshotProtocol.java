@@ -1,13 +1,13 @@
 package io.dsfm.ratis.node.coordination;
 
 import io.dsfm.ratis.node.coordination.SnapshotTurns.Phase;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.Snapshots;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -41,7 +41,7 @@ final class SnapshotProtocol implements AutoCloseable {
     private static final String WAITING_FOR_TURN = "waiting for its turn to write a snapshot";
 
     private final PeerNetwork network;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Execution execution;
     private final Snapshots snapshots;
     private final FollowerTracker followers;
@@ -63,7 +63,7 @@ final class SnapshotProtocol implements AutoCloseable {
     private long cancelledAfterIndex = Long.MIN_VALUE;
 
     SnapshotProtocol(
-            PeerNetwork network, RatisLog log, Execution execution, Snapshots snapshots, FollowerTracker followers) {
+            PeerNetwork network, RaftStatus log, Execution execution, Snapshots snapshots, FollowerTracker followers) {
         this.network = network;
         this.log = log;
         this.execution = execution;

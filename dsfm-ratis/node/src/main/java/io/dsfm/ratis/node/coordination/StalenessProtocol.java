@@ -4,9 +4,9 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.StalenessTracker;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.peer.LeaderLease;
+import io.dsfm.ratis.raft.LeaderLease;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class StalenessProtocol {
 
     private final ProgressSender sender;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Execution execution;
     private final LeaderLease lease;
     private final StalenessTracker tracker = new StalenessTracker();
@@ -26,7 +26,7 @@ final class StalenessProtocol {
     /** A request's id is its send time relative to this. Random, so that replies to an earlier run are recognized. */
     private final long originNanos = startNanos - ThreadLocalRandom.current().nextLong(1L << 60);
 
-    StalenessProtocol(ProgressSender sender, RatisLog log, Execution execution, LeaderLease lease) {
+    StalenessProtocol(ProgressSender sender, RaftStatus log, Execution execution, LeaderLease lease) {
         this.sender = sender;
         this.log = log;
         this.execution = execution;
@@ -46,9 +46,7 @@ final class StalenessProtocol {
         long term = sender.leaderTerm(); // first, because the commit index lags until a new leader is ready
         // Then the lease: everything released before its last renewal is committed in this leader's log.
         long leaseAgeNanos = lease.ageNanos(System.nanoTime());
-        long index = Math.max(
-                log.division().getRaftLog().getLastCommittedIndex(),
-                execution.release().released().index());
+        long index = Math.max(log.commitIndex(), execution.release().released().index());
         if (term != ProgressSender.NOT_LEADING && leaseAgeNanos != Long.MAX_VALUE) {
             Watermark age = new Watermark(0, 0, leaseAgeNanos);
             sender.send(
@@ -72,6 +70,6 @@ final class StalenessProtocol {
     }
 
     private long appliedIndex() {
-        return log.division().getInfo().getLastAppliedIndex();
+        return log.appliedIndex();
     }
 }

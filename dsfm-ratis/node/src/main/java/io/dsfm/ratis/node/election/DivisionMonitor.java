@@ -1,15 +1,14 @@
 package io.dsfm.ratis.node.election;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.log.DiskFault;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisMembers;
+import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.membership.MembershipTracker;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.thread.Fatal;
 import java.io.IOException;
 import java.util.List;
-import org.apache.ratis.server.DivisionInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +34,7 @@ public final class DivisionMonitor {
     private final NodeConfig config;
     private final Members members;
     private final MembershipTracker tracker;
-    private final RatisLog log;
+    private final Raft log;
     private final Runnable removed;
     private final Fatal fatal;
     /** A working candidate requests votes at least once per election timeout. */
@@ -57,7 +56,7 @@ public final class DivisionMonitor {
             NodeConfig config,
             Members members,
             MembershipTracker tracker,
-            RatisLog log,
+            Raft log,
             long tickMillis,
             Runnable removed,
             Fatal fatal) {
@@ -90,13 +89,14 @@ public final class DivisionMonitor {
             removed.run();
             return false;
         }
-        DivisionInfo info = log.division().getInfo();
-        if (!info.isAlive()) {
+        if (!log.isAlive()) {
             onClosed();
             return false;
         }
-        boolean isStuck =
-                info.isCandidate() && !hasAsked && members.willVote(config.node()) && tracker.shouldCampaign();
+        boolean isStuck = log.role() == RaftStatus.Role.CANDIDATE
+                && !hasAsked
+                && members.willVote(config.node())
+                && tracker.shouldCampaign();
         silentTicks = isStuck ? silentTicks + 1 : 0;
         hasAsked = false;
         if (silentTicks > silentTicksMax) {
@@ -109,7 +109,7 @@ public final class DivisionMonitor {
     /** Ratis also closes a division that campaigns outside its configuration, before elections could be disabled. */
     private void onClosed() {
         List<String> damage = log.findDamage();
-        String errors = RatisMembers.of(log).willHave(config.node())
+        String errors = log.membership().willHave(config.node())
                 ? "see the errors above"
                 : "see the errors above; if there are none, restart the node: its data is intact";
         String why = damage.isEmpty() ? errors : "damaged files: " + String.join(", ", damage);
@@ -122,7 +122,7 @@ public final class DivisionMonitor {
         timesStuck++;
         String reason = "it could not persist its vote";
         try {
-            log.abandonElection(members.voters());
+            log.elections().abandonElection(members.voters());
         } catch (IOException | RuntimeException e) {
             reason = DiskFault.explain(reason, e);
         }

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.election;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.log.RatisLog;
+import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.thread.Fatal;
 import java.io.IOException;
 import java.util.List;
@@ -36,7 +36,7 @@ public final class FastFailover {
 
     private final String self;
     private final Supplier<List<String>> voters;
-    private final RatisLog log;
+    private final Raft log;
     private final LogProbe probe;
     private final BooleanSupplier isFit;
     private final ScheduledExecutorService executor;
@@ -56,7 +56,7 @@ public final class FastFailover {
     public FastFailover(
             String self,
             Supplier<List<String>> voters,
-            RatisLog log,
+            Raft log,
             LogProbe probe,
             BooleanSupplier isFit,
             ScheduledExecutorService executor,
@@ -193,7 +193,7 @@ public final class FastFailover {
             return;
         }
         try {
-            boolean isStarted = log.startElection(leader);
+            boolean isStarted = log.elections().startElection(leader);
             LOG.info("the leader's process has exited: leader={}, electionStarted={}", leader, isStarted);
             if (isStarted) {
                 exitedLeader = null;

@@ -4,8 +4,6 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
-import io.dsfm.ratis.node.log.AdminRequest;
-import io.dsfm.ratis.node.log.RatisLog;
 import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
@@ -14,24 +12,19 @@ import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
-import java.util.Comparator;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
-import org.apache.ratis.protocol.exceptions.NotLeaderException;
-import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this node accepts requests, explains refusals to clients, and transfers leadership.
  *
- * <p>Threading: any thread. Only a transfer blocks, as described in {@link AdminRequest}.
+ * <p>Threading: any thread. Only a transfer blocks, as described in {@link io.dsfm.ratis.raft.ElectionControl}.
  */
 public final class Leadership {
 
@@ -41,7 +34,7 @@ public final class Leadership {
 
     private static final long BUSY_CHECK_MILLIS = 20;
 
-    private final RatisLog log;
+    private final Raft log;
     private final Members members;
     private final Execution execution;
     private final ReleaseRules rules;
@@ -51,7 +44,7 @@ public final class Leadership {
     private final Supplier<@Nullable String> leaderId;
 
     public Leadership(
-            RatisLog log,
+            Raft log,
             Members members,
             Execution execution,
             ReleaseRules rules,
@@ -98,13 +91,13 @@ public final class Leadership {
                 ? leader
                 : leader.toBuilder()
                         // The CLI, including older versions, matches the start of this message.
-                        .setTrouble("the state machine of " + log.server().getId() + " has stopped, see its log")
+                        .setTrouble("the state machine of " + log.self() + " has stopped, see its log")
                         .build();
     }
 
     /** Returns why this node rejects requests now. */
     public Refusal refusal() {
-        boolean isLeader = log.division().getInfo().isLeader();
+        boolean isLeader = log.role() == RaftStatus.Role.LEADER;
         return Refusal.newBuilder()
                 .setReason(isLeader ? RefusalReason.BUSY : RefusalReason.NOT_LEADER)
                 .setDetail(isLeader ? leadersReason() : "this node is not the leader")
@@ -143,10 +136,7 @@ public final class Leadership {
                     .setLeader(members.leader(log.leaderId()))
                     .build());
         }
-        boolean isLeaderProblem = cause instanceof NotLeaderException
-                || cause instanceof LeaderNotReadyException
-                || cause instanceof ReadIndexException
-                || cause instanceof PeerException; // the leader was unreachable or has changed
+        boolean isLeaderProblem = cause instanceof PeerException; // the leader was unreachable or has changed
         RefusalReason reason = isLeaderProblem ? refusal().getReason() : RefusalReason.FAILED;
         return new RefusedException(Refusal.newBuilder()
                 .setReason(reason)
@@ -175,7 +165,7 @@ public final class Leadership {
             return CompletableFuture.failedFuture(new RefusedException(
                     RefusalReason.INVALID, "no such node: node=" + node + ", accepted: " + members));
         }
-        if (!log.division().getInfo().isLeader()) {
+        if (log.role() != RaftStatus.Role.LEADER) {
             return CompletableFuture.failedFuture(new RefusedException(refusal()));
         }
         String whyNot = followers.whyNot(node);
@@ -184,16 +174,9 @@ public final class Leadership {
             return CompletableFuture.failedFuture(new RefusedException(
                     RefusalReason.FAILED, "cannot transfer leadership to " + node + ": " + whyNot));
         }
-        TransferLeadershipRequest request = new TransferLeadershipRequest(
-                log.clientId(),
-                log.server().getId(),
-                log.division().getMemberId().getGroupId(),
-                log.nextCallId(),
-                RaftPeerId.valueOf(node),
-                Math.min(timeoutMillis, TRANSFER_TIMEOUT_MILLIS));
         lifecycle.beginTransfer();
         CompletableFuture<Void> transferred =
-                AdminRequest.send(() -> log.server().transferLeadershipAsync(request));
+                log.elections().transfer(node, Math.min(timeoutMillis, TRANSFER_TIMEOUT_MILLIS));
         return transferred.handle((done, failure) -> {
             lifecycle.endTransfer();
             if (failure != null) {
@@ -205,11 +188,6 @@ public final class Leadership {
 
     /** Returns the responsive followers that could be elected, best first. Empty unless this node is the leader. */
     public List<String> successors(long silentMillisMax) {
-        return followers.inOrder(
-                log.division().getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
-                        .filter(follower -> follower.getLastRpcElapsedTimeMs() <= silentMillisMax)
-                        .sorted(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
-                        .map(follower -> follower.getId().getId().toStringUtf8())
-                        .toList());
+        return followers.inOrder(log.elections().responsiveFollowers(silentMillisMax));
     }
 }

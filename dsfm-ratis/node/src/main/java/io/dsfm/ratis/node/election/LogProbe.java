@@ -1,23 +1,17 @@
 package io.dsfm.ratis.node.election;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.ElectionControl;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
  * Asks other nodes for their last log entries before this node campaigns. A node with a more up-to-date log would
- * reject the vote and move to a new term, in which Ratis allows no further election before the election timeout.
- *
- * <p>The probe is a Raft pre-vote, which changes neither term nor vote and which all versions support.
+ * reject the vote and move to a new term, in which no further election starts before the election timeout.
  *
  * <p>Threading: any thread; non-blocking.
  */
@@ -27,11 +21,11 @@ public final class LogProbe {
     private static final long TIMEOUT_MILLIS = 40;
 
     private final PeerNetwork network;
-    private final RatisLog log;
+    private final ElectionControl elections;
 
-    public LogProbe(PeerNetwork network, RatisLog log) {
+    public LogProbe(PeerNetwork network, ElectionControl elections) {
         this.network = network;
-        this.log = log;
+        this.elections = elections;
     }
 
     /**
@@ -53,18 +47,9 @@ public final class LogProbe {
     }
 
     private CompletableFuture<EntryId> lastEntry(String node, EntryId last) {
-        return network.ask(node, PeerMessage.REQUEST_VOTE, log.preVote(node, last))
-                .thenApply(LogProbe::parse)
+        return elections
+                .probe(node, last)
                 .exceptionally(failure -> EntryId.NONE)
                 .completeOnTimeout(EntryId.NONE, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-    }
-
-    private static EntryId parse(byte[] reply) {
-        try {
-            TermIndexProto last = RequestVoteReplyProto.parseFrom(reply).getLastEntry();
-            return new EntryId(last.getTerm(), last.getIndex());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("malformed vote reply", e);
-        }
     }
 }

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.election;
 
-import io.dsfm.ratis.node.log.StoredVote;
 import io.dsfm.ratis.node.membership.MembershipVersion;
+import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.statemachine.Digest64;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,13 +3,12 @@ package io.dsfm.ratis.node.election;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.VoteRule;
 import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisMembers;
-import io.dsfm.ratis.node.log.StoredVote;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.peer.ElectionGuard;
+import io.dsfm.ratis.raft.ElectionGuard;
+import io.dsfm.ratis.raft.RaftStatus;
+import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +35,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     private final Members members;
     private final RecoveryState recovery;
     private final VoteBackupFile votes;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Execution execution;
     private final DivisionMonitor division;
     private final FastFailover failover;
@@ -48,7 +47,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
             Members members,
             RecoveryState recovery,
             VoteBackupFile votes,
-            RatisLog log,
+            RaftStatus log,
             Execution execution,
             DivisionMonitor division,
             FastFailover failover) {
@@ -81,7 +80,7 @@ public final class VoteGuard implements ElectionGuard, AutoCloseable {
     /** Whether this node knows of no reason why it could not be elected. */
     public boolean isFitToLead() {
         // The members follow the log only on the next tick, and a fast failover may come sooner.
-        return members.willVote(self) && RatisMembers.of(log).votersNext().contains(self) && candidacyIndex() >= 0;
+        return members.willVote(self) && log.membership().votersNext().contains(self) && candidacyIndex() >= 0;
     }
 
     /** Returns the applied index that this node would report as a candidate. */

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.input;
 
 import io.dsfm.ratis.gateway.RefusedException;
-import io.dsfm.ratis.node.log.LogWriter;
-import io.dsfm.ratis.node.log.LogWriter.Fate;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.raft.LogWriter;
+import io.dsfm.ratis.raft.LogWriter.Fate;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 

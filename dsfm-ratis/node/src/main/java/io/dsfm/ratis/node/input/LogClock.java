@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.input;
 
-import io.dsfm.ratis.peer.GroupTime;
+import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

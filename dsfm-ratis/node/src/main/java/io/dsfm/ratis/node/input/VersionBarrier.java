@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.input;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.log.LogWriter;
+import io.dsfm.ratis.raft.LogWriter;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

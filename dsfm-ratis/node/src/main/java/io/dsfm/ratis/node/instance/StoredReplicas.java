@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.version.ProviderVersions;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -53,7 +54,7 @@ public final class StoredReplicas implements MachineStore {
     @Override
     public Replica restore(long index) throws IOException {
         Replica replica = create();
-        SnapshotStore.Stored newest = store.newestThrough(index);
+        SnapshotName newest = store.newestThrough(index);
         if (newest != null) {
             SnapshotFile.read(newest.file(), store.identity(), replica::restoreSnapshot);
         }

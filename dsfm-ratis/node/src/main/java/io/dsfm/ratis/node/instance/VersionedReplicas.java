@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.version.Builds;
 import io.dsfm.ratis.version.Handover;
 import io.dsfm.ratis.version.Machines;
@@ -202,7 +203,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     /** Like {@link #restore(long)}, reading the snapshot through {@code filter}. */
     Replica restore(long index, UnaryOperator<InputStream> filter) throws IOException {
-        SnapshotStore.Stored newest = snapshots.newestThrough(index);
+        SnapshotName newest = snapshots.newestThrough(index);
         int version = newest == null ? first : SnapshotFile.versionOf(newest.file());
         of(version); // throws if it is not installed
         current = version;

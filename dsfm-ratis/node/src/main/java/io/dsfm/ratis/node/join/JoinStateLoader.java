@@ -4,25 +4,18 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
-import io.dsfm.ratis.segment.SegmentSurvey;
+import io.dsfm.ratis.raft.storage.StorageContents;
+import io.dsfm.ratis.raft.storage.StoredVote;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Loads the {@link JoinState} at startup. Rejects a data directory from which Raft's log and vote are missing, because
  * the node would then act as if it had never voted.
  */
 public final class JoinStateLoader {
-
-    /** Ratis's file for the current term and vote. */
-    private static final String VOTE = "raft-meta";
-
-    private static final long NO_SNAPSHOT = -1;
 
     private JoinStateLoader() {}
 
@@ -36,7 +29,7 @@ public final class JoinStateLoader {
         try {
             JoinState stored = JoinStateFile.find(directory).orElse(null);
             JoinState state = stored != null ? stored : ofFirstFormat(directory, storage);
-            if (state.status() != JoinStatus.NEW && !hasVote(storage)) {
+            if (state.status() != JoinStatus.NEW && !StorageContents.hasVote(storage)) {
                 throw missing(directory, storage, "the node has voted in its group");
             }
             JoinStateFile.write(directory, state);
@@ -52,8 +45,8 @@ public final class JoinStateLoader {
     /** Infers the state of a directory without the file: a node with an entry or a snapshot is a founding member. */
     private static JoinState ofFirstFormat(Path directory, Path storage) throws IOException, DamagedDataException {
         JoinState empty = JoinState.empty(JoinStateFile.newDirectoryId());
-        if (hasVote(storage)) {
-            boolean hasData = hasSnapshot(storage) || hasLog(storage);
+        if (StorageContents.hasVote(storage)) {
+            boolean hasData = StorageContents.hasSnapshot(storage) || StorageContents.hasLog(storage);
             return hasData ? empty.withStatus(JoinStatus.FULL).withIdentity(JoinState.FIRST_FORMAT) : empty;
         }
         if (hasFiles(directory.resolve("stream")) || CleanShutdownFile.exists(directory)) {
@@ -65,44 +58,9 @@ public final class JoinStateLoader {
     private static DamagedDataException missing(Path directory, Path storage, String why) {
         return new DamagedDataException(
                 storage,
-                "no file " + VOTE + " in it, although " + why,
+                "no file " + StoredVote.FILE + " in it, although " + why,
                 "this node's log and vote are missing: restore the directory '" + storage.getFileName()
                         + "' or mount its disk; the rest of the data is in " + directory);
-    }
-
-    private static boolean hasVote(Path storage) throws IOException {
-        return any(storage, file -> file.getFileName().toString().equals(VOTE));
-    }
-
-    private static boolean hasSnapshot(Path storage) throws IOException {
-        return any(storage, file -> file.getFileName().toString().matches("snapshot\\.\\d+_\\d+"));
-    }
-
-    /** Whether the log ever had an entry. A corrupt or torn log counts; log recovery deals with it later. */
-    private static boolean hasLog(Path storage) throws IOException {
-        List<Path> segments;
-        try (Stream<Path> files = Files.walk(storage)) {
-            segments = files.filter(file -> file.getFileName().toString().startsWith("log_"))
-                    .map(Path::getParent)
-                    .distinct()
-                    .toList();
-        }
-        for (Path directory : segments) {
-            SegmentSurvey log = SegmentSurvey.of(directory, NO_SNAPSHOT);
-            if (log.lastIndex() >= 0 || log.tornWrite() != null || !log.damage().isEmpty()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean any(Path storage, Predicate<Path> matches) throws IOException {
-        if (!Files.isDirectory(storage)) {
-            return false;
-        }
-        try (Stream<Path> files = Files.walk(storage)) {
-            return files.filter(Files::isRegularFile).anyMatch(matches);
-        }
     }
 
     private static boolean hasFiles(Path directory) throws IOException {

@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.raft.LogReader;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -33,29 +34,6 @@ public final class EntryFeed {
     public static final long NOT_TRUNCATED = Long.MAX_VALUE;
     /** The value of {@link #lastIndex} while the feed is closed, so that no reader appears caught up. */
     static final long UNKNOWN = Long.MAX_VALUE;
-
-    /** Reads Ratis's log. */
-    public interface LogReader {
-
-        /** The inputs of the entry at {@code index}; null if it has none or is not in the log. */
-        @Nullable
-        InputBatch read(long index) throws IOException;
-
-        /** The term of the entry at {@code index}, or {@link UncommittedTail#NO_TERM}. */
-        long termAt(long index);
-
-        /** The term of the entry at {@code index} if it carries inputs, else {@link UncommittedTail#NO_TERM}. */
-        long termOfInputsAt(long index) throws IOException;
-
-        /** The index of the oldest retained entry; negative if the log is empty. */
-        long startIndex();
-
-        /** The index of the last entry, inclusive. */
-        long lastIndex();
-
-        /** The commit index known to this node. */
-        long committedIndex();
-    }
 
     /**
      * A reader's next step.

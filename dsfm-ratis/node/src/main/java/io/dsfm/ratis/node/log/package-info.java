@@ -1,4 +1,6 @@
-/** The node's view of Ratis's log: appends, reads, flushes, truncations and recovery at startup. */
+/**
+ * Feeds the log to its readers, without the skipped inputs, and decides when it may be flushed or purged.
+ */
 @NullMarked
 package io.dsfm.ratis.node.log;
 

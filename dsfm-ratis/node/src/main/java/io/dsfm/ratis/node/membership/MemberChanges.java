@@ -6,11 +6,11 @@ import io.dsfm.ratis.config.NodeConfig.Role;
 import io.dsfm.ratis.core.MemberRule;
 import io.dsfm.ratis.core.MemberRule.Voter;
 import io.dsfm.ratis.gateway.RefusedException;
-import io.dsfm.ratis.node.log.MemberList;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.Membership;
+import io.dsfm.ratis.raft.RaftStatus;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -22,12 +22,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,7 +67,7 @@ public final class MemberChanges {
     private final FollowerTracker followers;
     private final PeerNetwork network;
     private final BooleanSupplier excludesLegacyNodes;
-    private final RatisLog log;
+    private final RaftStatus log;
     private final Executor executor;
     /** A description of the change in progress, or null. */
     private @Nullable String inProgress;
@@ -80,7 +80,7 @@ public final class MemberChanges {
             FollowerTracker followers,
             PeerNetwork network,
             BooleanSupplier excludesLegacyNodes,
-            RatisLog log,
+            RaftStatus log,
             Executor executor) {
         this.self = self.node();
         this.ownAddress = self.raftAddress();
@@ -157,7 +157,7 @@ public final class MemberChanges {
 
     private CompletableFuture<Void> addNonVoter(Current now, List<Member> observers, Member node, long deadlineNanos) {
         return now.configuration().change(now.list().voters(), observers).exceptionallyCompose(failure -> {
-            boolean isSilent = cause(failure) instanceof ReconfigurationTimeoutException;
+            boolean isSilent = cause(failure) instanceof TimeoutException;
             if (!isSilent) {
                 return CompletableFuture.failedFuture(failure);
             }
@@ -304,7 +304,7 @@ public final class MemberChanges {
 
     /** Completes when {@code index} commits or this node loses leadership, in which case Ratis rejects the change. */
     private CompletableFuture<Void> awaitCommitted(long index) {
-        return !log.isLeader() || log.division().getRaftLog().getLastCommittedIndex() >= index
+        return !log.isLeader() || log.commitIndex() >= index
                 ? CompletableFuture.completedFuture(null)
                 : pause(COMMIT_PAUSE_MILLIS).thenCompose(passed -> awaitCommitted(index));
     }
@@ -334,7 +334,7 @@ public final class MemberChanges {
     }
 
     /** The members at the start of a change. Ratis rejects the change if they differ when it is submitted. */
-    private record Current(RatisMembers configuration, MemberList list) {}
+    private record Current(Membership configuration, MemberList list) {}
 
     /**
      * Returns an error if a member may run a version that does not support changes, otherwise null. Such a node
@@ -365,7 +365,7 @@ public final class MemberChanges {
             Function<Current, CompletableFuture<Void>> change) {
         Current now;
         synchronized (this) {
-            RatisMembers configuration = RatisMembers.of(log);
+            Membership configuration = log.membership();
             now = new Current(configuration, configuration.list(members.atStart()));
             String refusal = whyNot.apply(now.list());
             refusal = refusal == null ? whyNotSupported(now.list(), changed) : refusal;
@@ -401,7 +401,7 @@ public final class MemberChanges {
                         executor);
     }
 
-    private @Nullable String whyNotNow(RatisMembers configuration) {
+    private @Nullable String whyNotNow(Membership configuration) {
         boolean isAdding = inProgress != null && inProgress.startsWith(ADD);
         // The wording is matched by the CLI.
         return inProgress == null && configuration.areInForce()
@@ -418,7 +418,7 @@ public final class MemberChanges {
      */
     public <T> CompletableFuture<T> withMembersFixed(String what, Supplier<CompletableFuture<T>> change) {
         synchronized (this) {
-            RatisMembers configuration = RatisMembers.of(log);
+            Membership configuration = log.membership();
             String refusal = whyNotSupported(configuration.list(members.atStart()), "");
             refusal = refusal == null ? whyNotNow(configuration) : refusal;
             if (refusal != null) {

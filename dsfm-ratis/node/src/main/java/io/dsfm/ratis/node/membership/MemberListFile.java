@@ -9,7 +9,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
-import io.dsfm.ratis.node.log.MemberList;
+import io.dsfm.ratis.raft.MemberList;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.membership;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.log.MemberList;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Member;
+import io.dsfm.ratis.raft.MemberList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

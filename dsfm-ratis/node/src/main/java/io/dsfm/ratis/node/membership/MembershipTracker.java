@@ -6,13 +6,14 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.join.JoinCoordinator;
-import io.dsfm.ratis.node.log.MemberList;
-import io.dsfm.ratis.node.log.RatisLog;
-import io.dsfm.ratis.node.log.RatisMembers;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.peer.LeaderLease;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.LeaderLease;
+import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.raft.Membership;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -55,7 +56,7 @@ public final class MembershipTracker {
     private final String self;
     private final Path directory;
     private final Members members;
-    private final RatisLog log;
+    private final Raft log;
     private final Dependents dependents;
     private final JoinCoordinator join;
     private final RateLimitedWarning warning = new RateLimitedWarning();
@@ -80,15 +81,10 @@ public final class MembershipTracker {
     /** Whether Ratis should start elections. */
     private boolean shouldCampaign;
     /** The configuration that was last processed completely, or null if work remains. */
-    private @Nullable RatisMembers settled;
+    private @Nullable Membership settled;
 
     public MembershipTracker(
-            NodeConfig config,
-            Path directory,
-            Members members,
-            RatisLog log,
-            Dependents dependents,
-            JoinCoordinator join) {
+            NodeConfig config, Path directory, Members members, Raft log, Dependents dependents, JoinCoordinator join) {
         this.join = join;
         this.shouldCampaign = !join.isRejoining(); // as Ratis is started
         this.self = config.node();
@@ -126,9 +122,9 @@ public final class MembershipTracker {
         // Read in this order, so that the configuration is at least as new as both entries.
         EntryId committed = log.lastCommittedEntry();
         EntryId last = log.lastEntry();
-        RatisMembers configuration = RatisMembers.of(log);
+        Membership configuration = log.membership();
         if (join.isStale(last) || join.isRejoining()) {
-            setElectionsEnabled(false);
+            setEnabled(false);
             return;
         }
         MemberList list = configuration.list(members.atStart());
@@ -208,7 +204,7 @@ public final class MembershipTracker {
 
     /** Whether, in the leader's view, a node's removal has committed. */
     public synchronized boolean hasRemoved(String node) {
-        RatisMembers configuration = RatisMembers.of(log);
+        Membership configuration = log.membership();
         return members.list().isChanged()
                 && configuration.areInForce()
                 && !configuration.willHave(node)
@@ -228,7 +224,7 @@ public final class MembershipTracker {
         if (join.isNew()) {
             return false;
         }
-        RatisMembers configuration = RatisMembers.of(log);
+        Membership configuration = log.membership();
         MemberList atStart = members.atStart();
         boolean wasMember = isKnownAsMember
                 || join.isAdded()
@@ -300,7 +296,7 @@ public final class MembershipTracker {
      * whenever the log says so, as it does while a former voter replays old entries. Such a node would be closed if it
      * campaigned, or would elect itself if the old configuration had no other voter.
      */
-    private void updateElections(RatisMembers configuration, MemberList list) {
+    private void updateElections(Membership configuration, MemberList list) {
         boolean hasVote = join.isNew() ? list.voterIds().contains(self) : !list.isObserver(self);
         hasVote &= !join.isAlone() || join.isParticipating(); // an empty lone voter would elect itself
         // During its own removal, Ratis would close the division, although the removal may never commit.
@@ -308,14 +304,14 @@ public final class MembershipTracker {
         // If elected during its own promotion, this node would count as its own follower, one that never replies.
         hasVote &= !configuration.areVotersChanging()
                 || configuration.votersInForce().contains(self);
-        setElectionsEnabled(
-                hasVote || configuration.isListener()); // a listener never campaigns, and must be able to once promoted
+        setEnabled(hasVote || log.role() == RaftStatus.Role.LISTENER);
     }
 
-    private void setElectionsEnabled(boolean should) {
+    private void setEnabled(boolean should) {
         if (should != shouldCampaign) {
             shouldCampaign = should;
-            log.setElectionsEnabled(should);
+            // A listener never campaigns, and must be able to once promoted.
+            log.elections().setEnabled(should);
         }
     }
 

@@ -2,17 +2,15 @@ package io.dsfm.ratis.node.recovery;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.node.instance.StoredLogEnd;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.StoredLogEnd;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Flushes the log at shutdown, and writes the {@link CleanShutdownFile} only if every acknowledged entry is on disk.
+ * Writes the {@link CleanShutdownFile} at shutdown, but only if every acknowledged entry is on disk.
  *
  * <p>Ratis drops unwritten entries when it closes. A node that had acknowledged such an entry and still claimed a clean
  * shutdown could later help elect a leader that lacks a released result.
@@ -22,37 +20,20 @@ import org.slf4j.LoggerFactory;
 public final class GracefulShutdown {
 
     private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
-    private static final long CHECK_NANOS = 1_000_000L;
 
     private final RecoveryState recovery;
     private final Path directory;
-    private final Path storage;
+    private final RaftDirectory storage;
 
     /**
      * Creates the shutdown step for a node.
      *
      * @param directory the node's data directory
-     * @param storage Ratis's storage directory
      */
-    public GracefulShutdown(RecoveryState recovery, Path directory, Path storage) {
+    public GracefulShutdown(RecoveryState recovery, Path directory, RaftDirectory storage) {
         this.recovery = recovery;
         this.directory = directory;
         this.storage = storage;
-    }
-
-    /** Waits until the whole log is fsynced or the timeout expires. Appends must have stopped. */
-    public void awaitFlushed(RaftLog log, Duration timeout) {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (log.isOpened() && log.getFlushIndex() < log.getNextIndex() - 1) {
-            if (System.nanoTime() - deadlineNanos > 0 || Thread.currentThread().isInterrupted()) {
-                LOG.warn(
-                        "timed out flushing the log before shutdown: flushedIndex={}, lastIndex={}",
-                        log.getFlushIndex(),
-                        log.getNextIndex() - 1);
-                return;
-            }
-            LockSupport.parkNanos(this, CHECK_NANOS);
-        }
     }
 
     /**

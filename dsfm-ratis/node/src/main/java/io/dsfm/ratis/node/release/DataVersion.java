@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,12 +41,12 @@ public final class DataVersion {
 
     /** Updates the record from the newest snapshot. Call before announcing a new snapshot. */
     public synchronized void update() {
-        var newest = store.getLatestSnapshot();
-        if (newest == null || newest.getIndex() == seenSnapshot) {
+        SnapshotHandle newest = store.latest();
+        if (newest == null || newest.name().index() == seenSnapshot) {
             return;
         }
         try {
-            int version = SnapshotFile.versionOf(newest.getFiles().get(0).getPath());
+            int version = SnapshotFile.versionOf(newest.name().file());
             if (version != recordedVersion) {
                 DataIdentity.onVersionChanged(directory, version);
                 LOG.info(
@@ -54,7 +55,7 @@ public final class DataVersion {
                         recordedVersion);
                 recordedVersion = version;
             }
-            seenSnapshot = newest.getIndex();
+            seenSnapshot = newest.name().index();
         } catch (IOException | DamagedDataException e) {
             warning.log(LOG, Level.WARN, "not recorded", "could not record the data's version: " + e.getMessage());
         }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.node.snapshot.SnapshotSource;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.snapshot.WriteControl;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
@@ -69,7 +70,7 @@ public final class Snapshots {
     private record Need(long index, CompletableFuture<Taken> taken) {}
 
     /** A published snapshot. */
-    public record Taken(SnapshotStore.Stored stored, long sequence, long sizeBytes) {}
+    public record Taken(SnapshotName stored, long sequence, long sizeBytes) {}
 
     /** The step in which jobs differ. */
     private interface Drafting {
@@ -309,7 +310,7 @@ public final class Snapshots {
                 if (isClosed) {
                     throw new SnapshotJob.ObsoleteException("the node is shutting down");
                 }
-                SnapshotStore.Stored stored = store.publish(sealed);
+                SnapshotName stored = store.publish(sealed);
                 version.update();
                 taken = new Taken(stored, draft.sequence(), Files.size(stored.file()));
             }

@@ -12,6 +12,7 @@ import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.CandidateStatus;
 import io.dsfm.ratis.proto.VersionComparison;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.version.Builds;
 import io.dsfm.ratis.version.Findings;
@@ -207,7 +208,7 @@ public final class ShadowAgent {
      * possible.
      */
     private boolean chooseBaseline() throws IOException {
-        SnapshotStore.Stored newest = store.newestThrough(feed.committed().index());
+        SnapshotName newest = store.newestThrough(feed.committed().index());
         int version = newest == null ? store.identity().specificationVersion() : SnapshotFile.versionOf(newest.file());
         boolean isOutdated = version != switchedTo && store.latestIndex() == switchedAfterSnapshot;
         isInUse = (isOutdated ? switchedTo : version) == next.version() && !isRetest();
@@ -342,7 +343,7 @@ public final class ShadowAgent {
     }
 
     private void restore(VersionPair pair) throws IOException {
-        SnapshotStore.Stored newest = store.newestThrough(feed.committed().index());
+        SnapshotName newest = store.newestThrough(feed.committed().index());
         if (newest != null) {
             SnapshotFile.read(newest.file(), store.identity(), pair.replica()::restoreSnapshot);
         }

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.peer.SnapshotListener;
+import io.dsfm.ratis.raft.SnapshotListener;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -5,7 +5,8 @@ import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.node.log.SkipFile;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -14,7 +15,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -47,7 +47,7 @@ public final class StoredData implements Closeable {
 
     public static StoredData open(Path directory) throws IOException, ConfigException, DamagedDataException {
         DataIdentity identity = identity(directory);
-        Path storage = storage(directory);
+        RaftDirectory storage = storage(directory);
         for (int attempt = 1; ; attempt++) {
             try {
                 // List the snapshots first. The log then connects to at least one of them, even after a concurrent
@@ -57,7 +57,7 @@ public final class StoredData implements Closeable {
                         directory,
                         identity,
                         snapshots,
-                        StoredLog.open(storage.resolve("current"), SkipFile.read(storage)));
+                        StoredLog.open(storage.segments(), SkipFile.read(storage.path())));
             } catch (NoSuchFileException e) {
                 if (attempt == OPEN_ATTEMPTS) {
                     throw e;
@@ -88,42 +88,28 @@ public final class StoredData implements Closeable {
     }
 
     /** Finds Ratis's storage directory for the node's only group. */
-    private static Path storage(Path directory) throws IOException, ConfigException {
+    private static RaftDirectory storage(Path directory) throws IOException, ConfigException {
         List<Path> groups = new ArrayList<>();
         try (DirectoryStream<Path> found = Files.newDirectoryStream(directory.resolve("raft"))) {
             found.forEach(groups::add);
         } catch (NoSuchFileException | NotDirectoryException e) {
             throw refused(directory, "a directory without a log: " + e.getFile());
         }
-        groups.removeIf(path -> !Files.isDirectory(path.resolve("current")));
+        groups.removeIf(path -> !Files.isDirectory(new RaftDirectory(path).segments()));
         if (groups.size() != 1) {
             throw refused(directory, "a directory with the logs of " + groups.size() + " groups");
         }
-        return groups.get(0);
+        return new RaftDirectory(groups.get(0));
     }
 
     /** Also looks in the directory that an interrupted snapshot installation leaves behind. */
-    private static List<StoredSnapshot> snapshots(Path storage) throws IOException {
-        List<StoredSnapshot> found = snapshotsIn(storage.resolve("sm"));
-        if (found.isEmpty()) {
-            try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(storage, "sm.tmp*")) {
-                for (Path leftover : leftovers) {
-                    found.addAll(snapshotsIn(leftover));
-                }
-            }
-        }
-        found.sort(Comparator.comparingLong(StoredSnapshot::index).reversed());
-        return found;
-    }
-
-    private static List<StoredSnapshot> snapshotsIn(Path directory) throws IOException {
-        List<StoredSnapshot> found = new ArrayList<>();
-        if (Files.isDirectory(directory)) {
-            for (SnapshotStore.Stored each : SnapshotStore.list(directory)) {
-                found.add(new StoredSnapshot(each.file(), each.term(), each.index()));
-            }
-        }
-        return found;
+    private static List<StoredSnapshot> snapshots(RaftDirectory storage) throws IOException {
+        List<SnapshotName> installed =
+                Files.isDirectory(storage.snapshots()) ? SnapshotName.in(storage.snapshots()) : List.of();
+        List<SnapshotName> found = installed.isEmpty() ? storage.allSnapshots() : installed;
+        return found.stream()
+                .map(each -> new StoredSnapshot(each.file(), each.term(), each.index()))
+                .toList();
     }
 
     static DamagedDataException damaged(Path file, String found) {

@@ -3,15 +3,14 @@ package io.dsfm.ratis.replay.stored;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
-import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Skips;
-import io.dsfm.ratis.segment.DamagedSegmentException;
-import io.dsfm.ratis.segment.OpenSegments;
-import io.dsfm.ratis.segment.SegmentFile.SegmentEnd;
+import io.dsfm.ratis.raft.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.segment.OpenSegments;
+import io.dsfm.ratis.raft.segment.SegmentFile.SegmentEnd;
+import io.dsfm.ratis.raft.segment.StoredEntry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * A node's Raft log, as far back as it is contiguous. All files are opened up front, so a running node cannot affect
@@ -93,14 +92,13 @@ public final class StoredLog implements Closeable {
         }
     }
 
-    private boolean deliver(LogEntryProto entry, BatchReader reader) throws DamagedDataException {
-        if (!entry.hasStateMachineLogEntry()) {
+    private boolean deliver(StoredEntry entry, BatchReader reader) throws DamagedDataException {
+        if (!entry.hasInputs()) {
             return true;
         }
-        byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
         InputBatch batch;
         try {
-            batch = InputBatchCodec.decode(entry.getTerm(), entry.getIndex(), bytes);
+            batch = entry.decode();
         } catch (IllegalArgumentException e) {
             throw StoredData.damaged(segments.lastRead(), String.valueOf(e.getMessage()));
         }

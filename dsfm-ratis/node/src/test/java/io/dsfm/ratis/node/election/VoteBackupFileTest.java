@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
-import io.dsfm.ratis.node.log.StoredVote;
+import io.dsfm.ratis.raft.storage.StoredVote;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,11 +2,12 @@ package io.dsfm.ratis.node.log;
 
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.raft.LogReader;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /** A log in memory, of which tests say what it holds. */
-public final class ModelLog implements EntryFeed.LogReader {
+public final class ModelLog implements LogReader {
 
     public final ConcurrentSkipListMap<Long, InputBatch> entries = new ConcurrentSkipListMap<>();
     /** The terms of entries that carry no inputs. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
-import io.dsfm.ratis.node.log.MemberList;
+import io.dsfm.ratis.raft.MemberList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.raft.storage.InterruptedInstallation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,150 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.ConfigException.Problem;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.disk.DiskFault;
+import io.dsfm.ratis.node.NodeStartException.Kind;
+import io.dsfm.ratis.node.results.store.NewestResult;
+import io.dsfm.ratis.node.snapshot.RefusedSnapshotException;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.raft.PeerWiring;
+import io.dsfm.ratis.raft.RaftListener;
+import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.raft.storage.DamagedLogException;
+import io.dsfm.ratis.raft.storage.LogRecovery;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Starts a node's Raft replica, and translates failures into actionable messages. */
+final class RaftStarter {
+
+    private RaftStarter() {}
+
+    /** Starts the replica on the stored state. */
+    static void start(StoredState stored, RatisReplica log, RaftListener listener, PeerWiring wiring, int entryBytesMax)
+            throws ConfigException, NodeStartException {
+        NodeConfig config = stored.config();
+        try {
+            log.build(stored.members().list(), stored.isNonVoter(), entryBytesMax, listener, wiring);
+            if (stored.join().isAlone() && !stored.join().isParticipating()) {
+                log.elections().deferFirstElection();
+            }
+            log.elections().setEnabled(!stored.join().isRejoining());
+            log.start();
+        } catch (IOException | RuntimeException e) {
+            if (find(e, BindException.class) != null) {
+                throw new ConfigException(new Problem(
+                        "configuration",
+                        "raft-address of " + config.node(),
+                        "found " + config.listening().raftAddress() + ", but cannot listen there: "
+                                + DiskFault.rootCause(e).getMessage(),
+                        "an address of this machine with a port that is free"));
+            }
+            throw explain(stored.raft(), config, e);
+        }
+    }
+
+    /**
+     * Checks the log and truncates a torn write at its end.
+     *
+     * @param results the result store's directory
+     * @return the last released result, if it is missing from the log
+     */
+    static Watermark prepare(NodeConfig config, RaftDirectory group, Path results) throws NodeStartException {
+        try {
+            NewestResult newest = NewestResult.in(results).orElse(new NewestResult(0, -1));
+            Watermark released = new Watermark(0, newest.index(), newest.sequence());
+            return new LogRecovery(group, released, config.members().size() == 1).run();
+        } catch (DamagedLogException e) {
+            throw damaged(config, group, String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new NodeStartException(
+                    Kind.FAILED, DiskFault.explain("cannot read the stored log: directory=" + group.path(), e), e);
+        }
+    }
+
+    /** The index in the name of a data directory's newest snapshot, or -1. */
+    static long newestSnapshot(NodeConfig config, Path directory) {
+        try {
+            return RaftDirectory.of(directory, config.group()).newestSnapshot().index();
+        } catch (IOException e) {
+            return -1; // prepare() reports it
+        }
+    }
+
+    /** Translates a failure to start the replica or to restore the stored state. */
+    static NodeStartException explain(RaftDirectory group, NodeConfig config, Throwable e) {
+        if (DiskFault.isEnvironmental(e)) {
+            return new NodeStartException(
+                    Kind.FAILED,
+                    DiskFault.explain("the Raft server failed to start: directory=" + group.storage(), e),
+                    e);
+        }
+        MachineLostException lost = find(e, MachineLostException.class);
+        if (lost != null) {
+            return new NodeStartException(
+                    Kind.FAILED, "no instance could restore the stored state: " + lost.getMessage(), e);
+        }
+        if (find(e, RefusedSnapshotException.class) != null) {
+            return new NodeStartException(Kind.CONFIGURATION, describe(e), e);
+        }
+        List<String> damaged = List.of();
+        try {
+            damaged = group.findDamage(group.newestSnapshot().index());
+        } catch (IOException another) {
+            e.addSuppressed(another);
+        }
+        if (damaged.isEmpty() && find(e, IOException.class) == null) {
+            return new NodeStartException(Kind.FAILED, "the Raft server failed to start: " + describe(e), e);
+        }
+        return damaged(config, group, describe(e) + (damaged.isEmpty() ? "" : ", " + String.join(", ", damaged)), e);
+    }
+
+    private static NodeStartException damaged(
+            NodeConfig config, RaftDirectory directory, String found, Throwable cause) {
+        String others = config.members().size() == 1
+                ? "; no other node has the data"
+                : "; " + DamagedDataException.FROM_THE_OTHERS;
+        return new NodeStartException(
+                Kind.DAMAGED,
+                "the stored log or snapshots cannot be used: directory=" + directory.path() + ", damaged files: "
+                        + found
+                        + setAside(directory)
+                        + ". Replace each damaged file with a good copy" + others,
+                cause);
+    }
+
+    /** Lists the snapshots that an earlier start found damaged and moved aside, to explain why they are missing. */
+    private static String setAside(RaftDirectory group) {
+        List<Path> damaged = SnapshotStore.findSetAside(group);
+        return damaged.isEmpty() ? "" : "; snapshots previously found damaged: " + damaged;
+    }
+
+    /** The distinct messages of the failure and its causes. */
+    private static String describe(Throwable failure) {
+        StringBuilder text = new StringBuilder();
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String message = String.valueOf(cause.getMessage());
+            if (text.indexOf(message) < 0) {
+                text.append(text.isEmpty() ? "" : ": ").append(message);
+            }
+        }
+        return text.toString();
+    }
+
+    private static <T extends Throwable> @Nullable T find(Throwable failure, Class<T> type) {
+        return DiskFault.causes(failure)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst()
+                .orElse(null);
+    }
+}

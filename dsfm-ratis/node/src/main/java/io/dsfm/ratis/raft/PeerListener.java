@@ -1,0 +1,45 @@
+package io.dsfm.ratis.raft;
+
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Receives the peer events that concern DSFM rather than Raft.
+ *
+ * <p>Threading: called on the network's threads, or on the append thread for appends that may block. Must not block.
+ */
+public interface PeerListener {
+
+    /** Another node sent a {@link PeerMessage#PROGRESS} message. */
+    void onProgress(String from, byte[] body);
+
+    /** Another node sent a {@link PeerMessage#PROGRESS} request with a body. Returns the reply. */
+    default CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+        return CompletableFuture.failedFuture(new PeerException("not a request: " + PeerMessage.PROGRESS));
+    }
+
+    /** An AppendEntries request or heartbeat was processed. Its entries are in the log unless rejected. */
+    void onEntriesFrom(String leader, long term);
+
+    /**
+     * A majority has fsynced this leader's log up to {@code index}, inclusive. That entry is from {@code term}, so it
+     * is committed even if Ratis has not noticed yet.
+     */
+    void onDurable(long term, long index);
+
+    /** Communication with other nodes has failed permanently, and this node must stop. */
+    void onFailed(String what, Throwable cause);
+
+    /** A node has data for a group of the same name, whether or not its handshake succeeds. */
+    default void onData(String node) {}
+
+    /** The link to the node is up. */
+    void onLinkUp(String node);
+
+    /** The node's last known address refuses connections, so its process has exited. */
+    void onGone(String node);
+
+    /** The link to the node is down. */
+    void onLinkDown(String node);
+}

@@ -1,0 +1,40 @@
+package io.dsfm.ratis.raft;
+
+import io.dsfm.ratis.metrics.Exposition;
+import io.dsfm.ratis.peer.PeerException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * This node's Raft replica: everything that the node can ask of it. Events come back through {@link RaftListener}.
+ *
+ * <p>Threading: any thread, except for {@link #append}.
+ */
+public interface Raft extends RaftStatus, LogWriter {
+
+    LogReader reader();
+
+    ElectionControl elections();
+
+    /**
+     * Runs a linearizable read through {@link RaftListener#onQuery}, after a quorum has acknowledged a request that was
+     * sent after this call. No clock is involved. Fails with a {@link PeerException} if this node does not lead.
+     * Completes on the thread that answers or rejects the query, so callbacks must not block.
+     */
+    CompletableFuture<byte[]> query(byte[] query);
+
+    /** Starts deleting the segments that end at or before {@code index}, which a durable snapshot must cover. */
+    void purge(long index);
+
+    /** The highest index that is both committed and in this node's log on disk. */
+    long durableCommitIndex();
+
+    /** Whether an entry is fsynced before it counts; see {@link Durability}. */
+    boolean isForced();
+
+    /** Reads the whole log, and describes the segments that are damaged or missing. */
+    List<String> findDamage();
+
+    /** Adds the replica's own metrics to a scrape, including those about each of {@code nodes}. */
+    void addMetrics(Exposition exposition, List<String> nodes);
+}

@@ -1,0 +1,83 @@
+package io.dsfm.ratis.raft;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.raft.storage.SnapshotHandle;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Receives the events of this node's {@link Raft} replica. Each entry with inputs is reported when it is appended, and
+ * again when it is committed.
+ *
+ * <p>Threading: each method names its thread. The <i>apply thread</i> reports commits and snapshots in log order. A
+ * callback that runs under a lock must not append, or wait for another node.
+ *
+ * <p>Failure: an exception from {@link #onAppended} or {@link #onCommitted} stops the node; no entry is skipped.
+ */
+public interface RaftListener {
+
+    /**
+     * The replica is about to open its log, on the thread that starts it.
+     *
+     * @return the last entry of the snapshot after which the log continues, or null
+     */
+    @Nullable
+    EntryId onOpening() throws IOException;
+
+    /** The newest snapshot, which stands for the purged log and is sent to followers. Any thread; must not block. */
+    @Nullable
+    SnapshotHandle latestSnapshot();
+
+    /** Whether the listener has already read this entry from the log, so that {@link #onAppended} is skipped. */
+    boolean holds(long term, long index);
+
+    /**
+     * An entry is being appended, in log order and under the log's lock. A truncation is not reported: it shows as an
+     * index that was seen before. The bytes must not be modified.
+     */
+    void onAppended(long term, long index, byte[] inputs) throws IOException;
+
+    /** The log's writer thread is about to fsync up to this index, and waits for this call. */
+    void onFlushing(long writtenIndex);
+
+    /** The group's first inputs are committed. The id is unique, and equal on all nodes. On the apply thread. */
+    void onGroupId(long groupId);
+
+    /** A quorum has fsynced the entry, and so has this node. On the apply thread. */
+    void onCommitted(long term, long index, ByteBuffer inputs) throws IOException;
+
+    /** An entry without inputs is committed, such as the first of each term. On the apply thread. */
+    void onCommittedEmpty(long term);
+
+    /**
+     * A committed configuration lists this node among its old or new members. On the apply thread, or under the
+     * replica's lock if it came with a snapshot.
+     */
+    void onMember(EntryId entry);
+
+    /** Answers a {@link Raft#query}, after all commits that preceded it were reported. Any thread; must not block. */
+    CompletableFuture<byte[]> onQuery(byte[] query);
+
+    /** The known leader has changed, possibly to none, or to this node before it is ready. Under the replica's lock. */
+    void onLeaderChanged(long term, @Nullable String leader, boolean isSelf);
+
+    /** This node has applied an entry of its own term, and {@code leads} unless deposed since. On the apply thread. */
+    void onLeaderReady(long term, String self, boolean leads);
+
+    /** This node has stepped down. Under the replica's lock. */
+    void onSteppedDown(long term);
+
+    /**
+     * A leader's snapshot is about to replace this node's, under the replica's lock. The following entries may be
+     * appended before {@link #onInstalled}.
+     */
+    void onInstalling() throws IOException;
+
+    /** Loads the installed snapshot, on the apply thread, and returns its last entry. */
+    EntryId onInstalled() throws IOException;
+
+    /** The replica is closing, and reports no more commits. On the apply thread. */
+    void onClosing() throws InterruptedException;
+}

@@ -1,0 +1,112 @@
+package io.dsfm.ratis.raft.rpc;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a division's state that Ratis's public interfaces do not reach. This is the only class that calls Ratis
+ * by reflection. It fails to load if a method is missing, and every node loads it when it starts.
+ *
+ * <p>Threading: the caller holds the division's monitor, except in {@link #setElectionsPaused}.
+ */
+public final class RatisState {
+
+    private static final Method STATE = method("RaftServerImpl", "getState");
+    private static final Method ROLE = method("RaftServerImpl", "getRole");
+    private static final Method FOLLOW =
+            method("RaftServerImpl", "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
+    private static final Method VOTED_FOR = method("ServerState", "getVotedFor");
+    private static final Method GRANT_VOTE = method("ServerState", "grantVote", RaftPeerId.class);
+    private static final Method PERSIST = method("ServerState", "persistMetadata");
+    private static final Method ADD_CONFIGURATION = method("ServerState", "setRaftConf", RaftConfiguration.class);
+    private static final Method PAUSE = method("RoleInfo", "setLeaderElectionPause", boolean.class);
+    private static final Method UPDATER = method("ServerState", "getStateMachineUpdater");
+    private static final Field UPDATER_STATE = field(UPDATER.getReturnType(), "state");
+
+    private RatisState() {}
+
+    /** Whether Ratis's apply thread has yet to finish loading a snapshot that was installed. */
+    static boolean isReloading(RaftServer.Division division) throws IOException {
+        try {
+            Object updater = call(UPDATER, call(STATE, division));
+            return UPDATER_STATE.get(updater).toString().equals("RELOAD");
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot read Ratis's field: " + UPDATER_STATE, e);
+        }
+    }
+
+    /** The node's vote in its current term. */
+    static @Nullable RaftPeerId votedFor(RaftServer.Division division) throws IOException {
+        return (RaftPeerId) call(VOTED_FOR, call(STATE, division));
+    }
+
+    /** Moves to {@code term}, ends a candidacy, and stores the vote. */
+    static void vote(RaftServer.Division division, long term, RaftPeerId candidate) throws IOException {
+        call(FOLLOW, division, term, true, "candidate:" + candidate);
+        Object state = call(STATE, division);
+        call(GRANT_VOTE, state, candidate);
+        call(PERSIST, state);
+    }
+
+    /** Makes a configuration of the log known. Does nothing if it already is. */
+    static void addConfiguration(RaftServer.Division division, RaftConfiguration members) throws IOException {
+        call(ADD_CONFIGURATION, call(STATE, division), members);
+    }
+
+    /** Unlike Ratis's public request, this works before the division has started. */
+    public static void setElectionsPaused(RaftServer.Division division, boolean isPaused) {
+        try {
+            call(PAUSE, call(ROLE, division), isPaused);
+        } catch (IOException e) {
+            throw new IllegalStateException("setting a flag failed", e);
+        }
+    }
+
+    private static Method method(String type, String name, Class<?>... parameters) {
+        try {
+            // Derived from a class, so that it also holds where Ratis is relocated.
+            String typeName = RaftServer.class.getPackageName() + ".impl." + type;
+            Method method = Class.forName(typeName, false, RaftServer.class.getClassLoader())
+                    .getDeclaredMethod(name, parameters);
+            method.setAccessible(true);
+            return method;
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(
+                    "unsupported version of Apache Ratis: missing=" + type + "." + name + ", accepted: 3.3.0", e);
+        }
+    }
+
+    private static Field field(Class<?> type, String name) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException(
+                    "unsupported version of Apache Ratis: missing=" + name + ", accepted: 3.3.0", e);
+        }
+    }
+
+    private static @Nullable Object call(Method method, @Nullable Object target, Object... arguments)
+            throws IOException {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw new IllegalStateException("Ratis failed in " + method.getName(), e.getCause());
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot call Ratis: method=" + method.getName(), e);
+        }
+    }
+}

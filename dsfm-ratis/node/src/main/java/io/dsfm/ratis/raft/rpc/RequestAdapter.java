@@ -1,0 +1,459 @@
+package io.dsfm.ratis.raft.rpc;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerReceiver;
+import io.dsfm.ratis.raft.AppendGate;
+import io.dsfm.ratis.raft.ElectionGuard;
+import io.dsfm.ratis.raft.GroupTime;
+import io.dsfm.ratis.raft.PeerListener;
+import io.dsfm.ratis.raft.PeerWiring;
+import io.dsfm.ratis.raft.SnapshotListener;
+import io.dsfm.ratis.thread.Daemons;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.util.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes other nodes' requests to this node's Ratis server. Vote requests go through the {@link ElectionGuard} first.
+ *
+ * <p>Threading: called on the network's threads, which append entries inline and in order. Anything that could block on
+ * the disk, a lock or an election is offloaded to an executor.
+ */
+final class RequestAdapter implements PeerReceiver, AutoCloseable {
+
+    /** The limit on offloaded appends, equal to a leader's in-flight limit. The leader resends any rejected. */
+    private static final int OFFLOADED_MAX = FollowerWindow.IN_FLIGHT_MAX;
+
+    /**
+     * Appends are offloaded once this many entries wait for the disk, because Ratis blocks the caller at
+     * {@link PeerRpcType#UNFLUSHED_ENTRIES_MAX}.
+     */
+    private static final int UNWRITTEN_MAX = PeerRpcType.UNFLUSHED_ENTRIES_MAX * 3 / 4;
+
+    private final RaftServer server;
+    private final ElectionGuard guard;
+    private final PeerListener listener;
+    private final AppendGate gate;
+    private final GroupTime time;
+    private final Consumer<String> linkUps;
+    private final SnapshotReceiver snapshotReceiver;
+    private final DurableReplies durableReplies;
+    private final ReplyBatcher replies;
+    private final TruncationGuard truncationGuard;
+    private final ExecutorService votes = Executors.newCachedThreadPool(Daemons.named("peer-votes"));
+    /** Single-threaded to keep snapshot chunks in order. */
+    private final ExecutorService snapshots = Executors.newSingleThreadExecutor(Daemons.named("peer-snapshots"));
+    /** Single-threaded to keep entries in order. */
+    private final ExecutorService appends = Executors.newSingleThreadExecutor(Daemons.named("peer-appends"));
+    /** Appends queued or running on {@link #appends}. */
+    private final AtomicInteger offloaded = new AtomicInteger();
+    /** Received entries that are in the log but not on disk yet. */
+    private final AtomicInteger unwritten = new AtomicInteger();
+    /** Unprocessed snapshot chunks. Each holds Ratis's lock while it is written to disk. */
+    private final AtomicInteger chunks = new AtomicInteger();
+    /** Admits one append or chunk at a time. Unlike the {@link DivisionLock}, it can be tried without blocking. */
+    private final Lock logLock = new ReentrantLock();
+    /** The server's only division, cached on first use. */
+    private volatile RaftServer.@Nullable Division division;
+
+    RequestAdapter(RaftServer server, PeerWiring wiring, ScheduledExecutorService timer, Consumer<String> linkUps) {
+        this.server = server;
+        this.guard = wiring.guard();
+        this.listener = wiring.listener();
+        this.gate = wiring.gate();
+        this.time = wiring.time();
+        this.linkUps = linkUps;
+        this.truncationGuard = new TruncationGuard(wiring.releasedIndex());
+        this.durableReplies = new DurableReplies(timer);
+        this.replies = new ReplyBatcher(wiring.network()::replyTogether);
+        this.snapshotReceiver =
+                new SnapshotReceiver(chunk -> installChunk(chunk, wiring.snapshots()), wiring.snapshots());
+    }
+
+    @Override
+    public CompletableFuture<byte[]> onAsk(String from, PeerMessage message, byte[] body) {
+        return onAsk(from, message, ByteBuffer.wrap(body));
+    }
+
+    /** Parsing copies each entry's data into an array of its own, so the log never retains {@code body}. */
+    @Override
+    public CompletableFuture<byte[]> onAsk(String from, PeerMessage message, ByteBuffer body) {
+        try {
+            return switch (message) {
+                case APPEND_ENTRIES -> appendInOrder(from, AppendEntriesRequestProto.parseFrom(body));
+                case REQUEST_VOTE -> {
+                    RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(body);
+                    yield call(votes, () -> vote(from, request));
+                }
+                case INSTALL_SNAPSHOT -> {
+                    InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(body);
+                    chunks.incrementAndGet();
+                    yield call(snapshots, () -> install(from, request))
+                            .whenComplete((reply, failure) -> chunks.decrementAndGet());
+                }
+                case START_LEADER_ELECTION -> {
+                    StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.parseFrom(body);
+                    if (!gate.isOpen()) {
+                        throw unavailable();
+                    }
+                    yield call(votes, () -> server.startLeaderElection(request));
+                }
+                // Only the leader serves queries, so no node needs a read index. Answering would block this thread.
+                case READ_INDEX -> CompletableFuture.failedFuture(new PeerException("unsupported request: " + message));
+                // An empty request only probes the link.
+                case PROGRESS -> {
+                    byte[] request = new byte[body.remaining()];
+                    body.get(request);
+                    yield request.length == 0
+                            ? CompletableFuture.failedFuture(new PeerException("not a request: " + message))
+                            : listener.onRequest(from, request);
+                }
+            };
+        } catch (InvalidProtocolBufferException e) {
+            return CompletableFuture.failedFuture(
+                    new PeerException("malformed Raft message: message=" + message + ", from=" + from));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Appends entries in the order in which the leader sent them. When a candidate or leader hears from another leader,
+     * Ratis blocks the append until the role has ended. An election waits for votes that this network thread would
+     * deliver, so such an append is offloaded. The same applies while the disk is behind or a snapshot is loading.
+     *
+     * <p>One leader's requests arrive in order on one network thread. While any offloaded append is pending, later ones
+     * are offloaded too, which preserves that order.
+     */
+    private CompletableFuture<byte[]> appendInOrder(String from, AppendEntriesRequestProto request) throws IOException {
+        if (offloaded.get() == 0 && !mayBlock(request) && logLock.tryLock()) {
+            try {
+                return append(from, request, false);
+            } finally {
+                logLock.unlock();
+            }
+        }
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        if (offloaded.incrementAndGet() > OFFLOADED_MAX) {
+            offloaded.decrementAndGet();
+            answer.completeExceptionally(new PeerException(
+                    "too many appends are waiting for an election or the disk: appends=" + OFFLOADED_MAX));
+            return answer;
+        }
+        try {
+            appends.execute(() -> appendOffloaded(from, request, answer));
+        } catch (RejectedExecutionException e) {
+            offloaded.decrementAndGet();
+            answer.completeExceptionally(closing());
+        }
+        return answer;
+    }
+
+    private boolean mayBlock(AppendEntriesRequestProto request) throws IOException {
+        return !DivisionLock.isFollowing(division(request.getServerRequest()))
+                || chunks.get() > 0
+                || unwritten.get() + request.getEntriesCount() > UNWRITTEN_MAX;
+    }
+
+    private RaftServer.Division division(RaftRpcRequestProto request) throws IOException {
+        RaftServer.Division known = division;
+        if (known == null) {
+            known = server.getDivision(ProtoUtils.toRaftGroupId(request.getRaftGroupId()));
+            division = known;
+        }
+        return known;
+    }
+
+    /** Whether the sender is a stale leader. */
+    private boolean isDeposed(long leaderTerm) {
+        RaftServer.Division known = division;
+        return known != null && leaderTerm < known.getInfo().getCurrentTerm();
+    }
+
+    private void appendOffloaded(String from, AppendEntriesRequestProto request, CompletableFuture<byte[]> answer) {
+        CompletableFuture<byte[]> reply;
+        logLock.lock();
+        try {
+            reply = append(from, request, true);
+        } catch (IOException | RuntimeException e) {
+            reply = CompletableFuture.failedFuture(e);
+        } catch (Error e) {
+            reply = CompletableFuture.failedFuture(e);
+            listener.onFailed("cannot serve requests from other nodes: " + e, e);
+        } finally {
+            logLock.unlock();
+            offloaded.decrementAndGet();
+        }
+        reply.whenComplete((bytes, failure) -> {
+            if (failure == null) {
+                answer.complete(bytes);
+            } else {
+                answer.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private CompletableFuture<byte[]> append(String from, AppendEntriesRequestProto request, boolean isOffloaded)
+            throws IOException {
+        // Ratis also rejects appends while closing, but logs a stack trace.
+        if (server.getLifeCycleState().isClosingOrClosed() || !gate.tryBegin()) {
+            return CompletableFuture.failedFuture(unavailable());
+        }
+        long leaderNanos = ExtraFields.time(request);
+        if (leaderNanos != GroupTime.UNKNOWN && !isDeposed(request.getLeaderTerm())) {
+            time.follow(leaderNanos);
+        }
+        int entries = request.getEntriesCount();
+        unwritten.addAndGet(entries);
+        boolean isAppended = false;
+        try {
+            RaftServer.Division own = division(request.getServerRequest());
+            requireCommittedKept(own, from, request.getLeaderTerm(), request.getEntriesList());
+            if (isOffloaded) {
+                DivisionLock.stepDownFor(server, own, request.getServerRequest(), request.getLeaderTerm());
+            }
+            RaftLog log = own.getRaftLog();
+            boolean isTruncating = isTruncating(log, request.getEntriesList());
+            CompletableFuture<AppendEntriesReplyProto> answer = isTruncating
+                    ? durableReplies.whileTruncating(() -> DivisionLock.append(server, own, request))
+                    : DivisionLock.append(server, own, request);
+            CompletableFuture<AppendEntriesReplyProto> durable = answer.thenCompose(
+                            given -> durableReplies.onReply(log, given))
+                    .whenComplete((given, failure) -> unwritten.addAndGet(-entries));
+            isAppended = true;
+            CompletableFuture<byte[]> reply = entries == 0
+                    ? durable.thenApply(MessageLite::toByteArray)
+                    : replies.add(from, request.getEntries(entries - 1).getIndex(), log::getFlushIndex, durable);
+            // The entries are now in the log, though perhaps not flushed.
+            listener.onEntriesFrom(from, request.getLeaderTerm());
+            return reply;
+        } finally {
+            if (!isAppended) {
+                unwritten.addAndGet(-entries);
+            }
+            gate.end();
+        }
+    }
+
+    private void requireCommittedKept(
+            RaftServer.Division own, String leader, long leaderTerm, List<LogEntryProto> entries) throws PeerException {
+        EntryId truncated = truncationGuard.findTruncated(entries, own.getRaftLog());
+        // Conflicting entries from a deposed leader are harmless, because Ratis rejects them.
+        if (truncated != null && leaderTerm >= own.getInfo().getCurrentTerm()) {
+            String message =
+                    "the leader's log would overwrite committed entries, so this node stops and leaves its data"
+                            + " unchanged; other nodes have lost their data or were restored from an old copy: leader="
+                            + leader
+                            + ", entry=" + truncated + ", leader's entry="
+                            + entries.get(0).getTerm() + "/" + entries.get(0).getIndex();
+            PeerException refused = new PeerException(message);
+            listener.onFailed(message, refused);
+            throw refused;
+        }
+    }
+
+    /** Whether any of these entries conflicts with the log, so that appending them truncates it. */
+    private static boolean isTruncating(RaftLog log, List<LogEntryProto> entries) throws PeerException {
+        try {
+            return hasConflict(log, entries);
+        } catch (IllegalStateException e) {
+            throw closing(); // the log is already closed
+        }
+    }
+
+    private static boolean hasConflict(RaftLog log, List<LogEntryProto> entries) {
+        return !entries.isEmpty()
+                && entries.get(0).getIndex() < log.getNextIndex()
+                && entries.stream().anyMatch(entry -> {
+                    TermIndex own = log.getTermIndex(entry.getIndex());
+                    return own != null && own.getTerm() != entry.getTerm();
+                });
+    }
+
+    /**
+     * Whether a truncation is not on disk yet. If this node became leader now, Ratis would count the truncated entries
+     * as its own flushed ones.
+     */
+    boolean isTruncating() {
+        return durableReplies.isTruncating();
+    }
+
+    private MessageLite install(String from, InstallSnapshotRequestProto request) throws IOException {
+        if (!gate.tryBegin()) {
+            throw unavailable();
+        }
+        try {
+            return snapshotReceiver.take(from, request);
+        } finally {
+            if (request.getSnapshotChunk().getDone()) {
+                durableReplies.onReplaced();
+            }
+            gate.end();
+        }
+    }
+
+    private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk, SnapshotListener events)
+            throws IOException {
+        logLock.lock();
+        try {
+            return DivisionLock.install(server, division(chunk.getServerRequest()), chunk, events);
+        } finally {
+            logLock.unlock();
+        }
+    }
+
+    private static PeerException unavailable() {
+        return new PeerException("this node has no data yet or is shutting down");
+    }
+
+    private static PeerException closing() {
+        return new PeerException("this node is shutting down");
+    }
+
+    /**
+     * Handles a vote request. A candidate that the guard rejects is presented to Ratis with an empty log, so that
+     * Raft's rule rejects it but the term still advances. If this node's log is empty too, Ratis grants the vote. The
+     * vote is then spent for that term, although the candidate receives a rejection.
+     */
+    private RequestVoteReplyProto vote(String from, RequestVoteRequestProto request) throws IOException {
+        TermIndexProto last = request.getCandidateLastEntry();
+        long refusedAt = guard.judge(from, ExtraFields.appliedIndex(request), last.getTerm(), last.getIndex());
+        if (refusedAt == ElectionGuard.GRANTED) {
+            RequestVoteReplyProto reply = Ballot.cast(server, request);
+            if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
+                guard.onVoted(request.getCandidateTerm(), from);
+            }
+            // Pre-votes only: after a real vote, Ratis is in a new term and will not start an election.
+            if (request.getPreVote() && isBefore(last, reply.getLastEntry())) {
+                guard.onShorterLog(from);
+            }
+            // Ratis discards votes from nodes with an empty log, since they may have lost data. The guard already
+            // covers that case, and discarding the vote would leave a group of two without a leader.
+            return reply.getLastEntry().getTerm() == 0
+                    ? reply.toBuilder().clearLastEntry().build()
+                    : reply;
+        }
+        RequestVoteRequestProto lacking = request.toBuilder()
+                .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(0).setIndex(0))
+                .build();
+        return ExtraFields.withRefusedAt(Ballot.cast(server, lacking), refusedAt);
+    }
+
+    /**
+     * Moves a leader to a later term, asynchronously, by faking a vote request from a candidate with an empty log. If
+     * this fails, the member's next reply triggers it again.
+     */
+    void stepDown(RaftServer.Division leader, long term) {
+        stepDown(leader, term, votes);
+    }
+
+    void stepDown(RaftServer.Division leader, long term, Executor executor) {
+        RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(leader.getId().toByteString())
+                        .setReplyId(leader.getId().toByteString())
+                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                leader.getMemberId().getGroupId())))
+                .setCandidateTerm(term)
+                .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(0).setIndex(0))
+                .build();
+        try {
+            CompletableFuture<byte[]> unused = call(
+                    executor,
+                    () -> leader.getInfo().getCurrentTerm() < term
+                            ? server.requestVote(request)
+                            : RequestVoteReplyProto.getDefaultInstance());
+        } catch (RejectedExecutionException e) {
+            // the node is shutting down
+        }
+    }
+
+    private static boolean isBefore(TermIndexProto one, TermIndexProto other) {
+        return TermIndex.valueOf(one).compareTo(TermIndex.valueOf(other)) < 0;
+    }
+
+    @Override
+    public void onTell(String from, PeerMessage message, byte[] body) {
+        if (message == PeerMessage.PROGRESS) {
+            listener.onProgress(from, body);
+        }
+    }
+
+    @Override
+    public void onData(String node) {
+        listener.onData(node);
+    }
+
+    @Override
+    public void onLinkUp(String node) {
+        listener.onLinkUp(node);
+        linkUps.accept(node);
+    }
+
+    @Override
+    public void onLinkDown(String node) {
+        listener.onLinkDown(node);
+    }
+
+    @Override
+    public void onGone(String node) {
+        listener.onGone(node);
+    }
+
+    /** Rejects new offloaded work. */
+    @Override
+    public void close() {
+        votes.shutdown();
+        snapshots.shutdown();
+        appends.shutdown();
+    }
+
+    /** A call that may block. */
+    private interface Call {
+        MessageLite run() throws IOException;
+    }
+
+    private CompletableFuture<byte[]> call(Executor executor, Call call) {
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        executor.execute(() -> {
+            try {
+                answer.complete(call.run().toByteArray());
+            } catch (IOException | RuntimeException e) {
+                answer.completeExceptionally(e);
+            } catch (Error e) {
+                answer.completeExceptionally(e);
+                listener.onFailed("cannot serve requests from other nodes: " + e, e);
+            }
+        });
+        return answer;
+    }
+}

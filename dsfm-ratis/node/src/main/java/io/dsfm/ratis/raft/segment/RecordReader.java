@@ -1,0 +1,171 @@
+package io.dsfm.ratis.raft.segment;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.concurrent.locks.LockSupport;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the records of a segment in Ratis's format: an 8-byte header, then for each entry a varint length, the entry
+ * and a CRC-32C of both. Zeros follow the last record, because files are preallocated.
+ *
+ * <p>Ratis's own reader is unsuitable: its public entry point deletes an empty segment, and it cannot tell a torn last
+ * record, which is normal, from corruption.
+ *
+ * <p>Threading: one thread.
+ *
+ * <p>Source: {@code SegmentedRaftLogFormat}, {@code SegmentedRaftLogReader} and {@code SegmentedRaftLogOutputStream} of
+ * Apache Ratis 3.3.0.
+ */
+final class RecordReader {
+
+    private static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
+    static final int CRC_BYTES = 4;
+    private static final int VARINT_BYTES_MAX = 5;
+
+    /** Above the largest entry size that can be configured. */
+    static final int RECORD_BYTES_MAX = 65 << 20;
+
+    /** How many times to reread a bad record in a segment that a node may be writing. */
+    private static final int ATTEMPTS_MAX = 20;
+
+    private static final long RETRY_NANOS = 10_000_000;
+
+    private final Path path;
+    private final FileWindow window;
+    private final boolean mayBeWritten;
+    private final Runnable pause;
+    /** The file position of the next record. */
+    private long position = HEADER.length;
+
+    private String torn = "";
+
+    /**
+     * Creates a reader.
+     *
+     * @param path the file name, for messages
+     * @param mayBeWritten whether a node may be appending to the file
+     */
+    RecordReader(Path path, FileChannel channel, boolean mayBeWritten) {
+        this(path, channel, mayBeWritten, () -> LockSupport.parkNanos(RETRY_NANOS));
+    }
+
+    /** Creates a reader that runs {@code pause} between attempts to read a record. */
+    RecordReader(Path path, FileChannel channel, boolean mayBeWritten, Runnable pause) {
+        this.path = path;
+        this.window = new FileWindow(channel);
+        this.mayBeWritten = mayBeWritten;
+        this.pause = pause;
+    }
+
+    /** Whether the segment has a complete header. Like Ratis, callers ignore a segment without one. */
+    boolean hasHeader() throws IOException, DamagedSegmentException {
+        for (int i = 0; i < HEADER.length; i++) {
+            int value = window.at(i);
+            if (value != HEADER[i]) {
+                if (window.isZeroFrom(i)) {
+                    return false;
+                }
+                throw new DamagedSegmentException(path, "invalid segment header");
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Returns the next entry, or null at the end.
+     *
+     * @throws DamagedSegmentException if a record is damaged, as opposed to torn at the end of the log
+     */
+    @Nullable
+    LogEntryProto next() throws IOException, DamagedSegmentException {
+        for (int attempt = 1; ; attempt++) {
+            String problem;
+            int first = window.at(position);
+            if (first <= 0 && window.isZeroFrom(position)) {
+                return null;
+            }
+            int length = first <= 0 ? -1 : length();
+            if (length < 0) {
+                problem = "invalid record length";
+            } else {
+                int lengthBytes = varintBytes(length);
+                long end = position + lengthBytes + length + CRC_BYTES;
+                byte[] bytes = window.bytes(position, lengthBytes + length + CRC_BYTES);
+                if (bytes != null && hasValidChecksum(bytes)) {
+                    LogEntryProto entry = parse(bytes, lengthBytes, length);
+                    position = end;
+                    return entry;
+                }
+                if (window.isZeroFrom(end)) {
+                    torn = "an incompletely written entry" + where();
+                    return null;
+                }
+                problem = "record checksum mismatch";
+            }
+            if (!mayBeWritten || attempt == ATTEMPTS_MAX) {
+                throw new DamagedSegmentException(path, problem + where());
+            }
+            pause.run();
+            window.invalidate();
+        }
+    }
+
+    /** Returns the file position after the last complete record. */
+    long position() {
+        return position;
+    }
+
+    /** Describes the torn record at the end, or returns an empty string if there is none. */
+    String torn() {
+        return torn;
+    }
+
+    /** Formats the position for messages. */
+    String where() {
+        return ", at byte " + position;
+    }
+
+    /** Returns the length of the next record: negative if invalid, 0 if the file ends inside the length. */
+    private int length() throws IOException {
+        long length = 0;
+        for (int i = 0; i < VARINT_BYTES_MAX; i++) {
+            int value = window.at(position + i);
+            if (value == FileWindow.EOF) {
+                return i == 0 ? -1 : 0;
+            }
+            length |= (long) (value & 0x7f) << 7 * i;
+            if (value < 0x80) {
+                return length > RECORD_BYTES_MAX ? -1 : (int) length;
+            }
+        }
+        return -1;
+    }
+
+    private static int varintBytes(int value) {
+        return Math.max(1, (38 - Integer.numberOfLeadingZeros(value)) / 7);
+    }
+
+    /** Whether the last four bytes of a record are the checksum of the rest. */
+    static boolean hasValidChecksum(byte[] record) {
+        int end = record.length - CRC_BYTES;
+        CRC32C crc = new CRC32C();
+        crc.update(record, 0, end);
+        return (int) crc.getValue() == ByteBuffer.wrap(record).getInt(end);
+    }
+
+    private LogEntryProto parse(byte[] bytes, int offset, int length) throws DamagedSegmentException {
+        try {
+            return LogEntryProto.parser().parseFrom(bytes, offset, length);
+        } catch (InvalidProtocolBufferException e) {
+            throw new DamagedSegmentException(path, "record is not a log entry (" + e.getMessage() + ")" + where());
+        }
+    }
+}

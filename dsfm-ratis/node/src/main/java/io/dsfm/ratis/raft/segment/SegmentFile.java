@@ -1,0 +1,163 @@
+package io.dsfm.ratis.raft.segment;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
+import io.dsfm.ratis.raft.segment.TailScan.Tail;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+
+/**
+ * One log segment, held open so that it stays readable if a running node renames or deletes it.
+ *
+ * <p>Threading: one thread.
+ */
+public final class SegmentFile implements Closeable {
+
+    /** The end index of a segment to which a node may still append. */
+    public static final long OPEN_END = Long.MAX_VALUE;
+
+    private final Path path;
+    private final FileChannel channel;
+    private final long firstIndex;
+    private final long endIndex;
+
+    private SegmentFile(Path path, FileChannel channel, long firstIndex, long endIndex) {
+        this.path = path;
+        this.channel = channel;
+        this.firstIndex = firstIndex;
+        this.endIndex = endIndex;
+    }
+
+    /** Receives entries. */
+    @FunctionalInterface
+    public interface EntryReader {
+        /** Called for each entry; returns false to stop reading. */
+        boolean onEntry(StoredEntry entry) throws IOException, DamagedDataException;
+    }
+
+    /** Opens a segment, or returns empty if the file is not named like one. */
+    public static Optional<SegmentFile> open(Path path) throws IOException {
+        Optional<SegmentName> name = SegmentName.of(path);
+        return name.isPresent() ? Optional.of(open(name.get())) : Optional.empty();
+    }
+
+    /** Opens a segment. Throws {@code NoSuchFileException} if the node renamed or deleted it after it was listed. */
+    static SegmentFile open(SegmentName name) throws IOException {
+        FileChannel channel = FileChannel.open(name.path(), StandardOpenOption.READ);
+        return new SegmentFile(name.path(), channel, name.firstIndex(), name.endIndex());
+    }
+
+    /**
+     * Reads all entries in order.
+     *
+     * @return where reading ended
+     * @throws DamagedSegmentException if an entry is damaged, or its index is not the next one
+     */
+    public SegmentEnd read(EntryReader reader) throws IOException, DamagedDataException, DamagedSegmentException {
+        RecordReader records = new RecordReader(path, channel, isOpen());
+        long next = firstIndex;
+        if (records.hasHeader()) {
+            for (LogEntryProto entry = records.next(); entry != null; entry = records.next()) {
+                requireNext(next, entry, records);
+                next++;
+                if (!reader.onEntry(new StoredEntry(entry))) {
+                    return new SegmentEnd(next - 1, "", true);
+                }
+                if (entry.getIndex() == endIndex) { // ignore any bytes after the last entry
+                    return new SegmentEnd(endIndex, "", false);
+                }
+            }
+        }
+        if (!isOpen()) {
+            throw new DamagedSegmentException(path, "entries " + next + " to " + endIndex + " are missing at its end");
+        }
+        return new SegmentEnd(next - 1, records.torn(), false);
+    }
+
+    /**
+     * Reads the segment that was open when a node stopped or crashed.
+     *
+     * @return the torn write after the last complete entry; empty if there is none or the reader returned false
+     * @throws DamagedSegmentException if a completely written entry is damaged or out of sequence
+     */
+    Optional<TornWrite> readAfterCrash(EntryReader reader)
+            throws IOException, DamagedDataException, DamagedSegmentException {
+        RecordReader records = new RecordReader(path, channel, false);
+        if (!records.hasHeader()) {
+            return Optional.empty();
+        }
+        long next = firstIndex;
+        DamagedSegmentException damage = null;
+        while (true) {
+            LogEntryProto entry;
+            try {
+                entry = records.next();
+            } catch (DamagedSegmentException e) {
+                damage = e; // thrown below, unless it turns out to be a torn write
+                break;
+            }
+            if (entry == null) {
+                break;
+            }
+            requireNext(next, entry, records);
+            if (!reader.onEntry(new StoredEntry(entry))) {
+                return Optional.empty();
+            }
+            next++;
+        }
+        TailScan scan = new TailScan(new FileWindow(channel), records.position(), next);
+        Tail tail = scan.classify();
+        if (tail == Tail.CORRUPT || tail == Tail.CLEAN && damage != null) {
+            throw damage != null
+                    ? damage
+                    : new DamagedSegmentException(path, "the last record is corrupt" + records.where());
+        }
+        return tail == Tail.CLEAN
+                ? Optional.empty()
+                : Optional.of(
+                        new TornWrite(path, records.position(), next, scan.lastIndex(), tail == Tail.OUT_OF_ORDER));
+    }
+
+    private void requireNext(long next, LogEntryProto entry, RecordReader records) throws DamagedSegmentException {
+        if (entry.getIndex() != next) {
+            throw new DamagedSegmentException(
+                    path, "found entry " + entry.getIndex() + " instead of entry " + next + records.where());
+        }
+    }
+
+    /**
+     * Where reading a segment ended.
+     *
+     * @param lastIndex the last entry read; one below the segment's first index if there was none
+     * @param torn describes a torn write at the end; empty if there is none
+     * @param wasStopped whether the reader returned false
+     */
+    public record SegmentEnd(long lastIndex, String torn, boolean wasStopped) {}
+
+    Path path() {
+        return path;
+    }
+
+    long firstIndex() {
+        return firstIndex;
+    }
+
+    long endIndex() {
+        return endIndex;
+    }
+
+    /** Whether a node may still append to the segment. */
+    boolean isOpen() {
+        return endIndex == OPEN_END;
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

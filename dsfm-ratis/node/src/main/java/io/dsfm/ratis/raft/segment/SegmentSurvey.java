@@ -1,0 +1,105 @@
+package io.dsfm.ratis.raft.segment;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of reading every segment in a log directory of a stopped node.
+ *
+ * @param damage a description of each damaged or missing file
+ * @param tornWrite the torn write that a crash left at the end, or null
+ * @param lastIndex the index of the last complete entry; -1 if there is none
+ * @param lastTerm the term of that entry; 0 if there is none
+ */
+public record SegmentSurvey(List<String> damage, @Nullable TornWrite tornWrite, long lastIndex, long lastTerm) {
+
+    /**
+     * An incomplete write at the end of a segment.
+     *
+     * @param keptBytes the segment's length up to the incomplete entry
+     * @param index the first incomplete entry
+     * @param lastIndex the last complete entry after it, or {@code index} if there is none
+     * @param isOutOfOrder whether complete entries follow the incomplete one, which happens because a disk may write
+     *     sectors in any order
+     */
+    public record TornWrite(Path file, long keptBytes, long index, long lastIndex, boolean isOutOfOrder) {}
+
+    /**
+     * Reads all segments in a directory.
+     *
+     * @param coveredThrough the last index that a snapshot covers, up to which entries may be missing; -1 for none
+     * @throws IOException if the directory cannot be read
+     */
+    public static SegmentSurvey of(Path directory, long coveredThrough) throws IOException {
+        SortedMap<Long, SegmentName> segments = new TreeMap<>();
+        SegmentName.in(directory).forEach(name -> segments.put(name.firstIndex(), name));
+        return new Surveyor(coveredThrough).read(segments.values());
+    }
+
+    /** Reads one segment, or returns empty if the file is not named like one. */
+    public static Optional<SegmentSurvey> ofOne(Path file) throws IOException {
+        Optional<SegmentName> name = SegmentName.of(file);
+        return name.isEmpty() ? Optional.empty() : Optional.of(new Surveyor(Long.MAX_VALUE).read(List.of(name.get())));
+    }
+
+    /** Opens one segment at a time, since there may be more than the file descriptor limit. */
+    private static final class Surveyor {
+        private final long coveredThrough;
+        private final List<String> damage = new ArrayList<>();
+        private @Nullable TornWrite tornWrite;
+        private long lastIndex = -1;
+        private long lastTerm;
+
+        Surveyor(long coveredThrough) {
+            this.coveredThrough = coveredThrough;
+        }
+
+        SegmentSurvey read(Collection<SegmentName> segments) throws IOException {
+            long next = 0;
+            for (SegmentName name : segments) {
+                try (SegmentFile segment = SegmentFile.open(name)) {
+                    next = read(segment, next);
+                }
+            }
+            return new SegmentSurvey(List.copyOf(damage), tornWrite, lastIndex, lastTerm);
+        }
+
+        /** Reads a segment and returns the index at which the next one should start. */
+        private long read(SegmentFile segment, long next) {
+            if (segment.firstIndex() > next && segment.firstIndex() - 1 > coveredThrough) {
+                damage.add("entries " + next + " to " + (segment.firstIndex() - 1) + " are missing before "
+                        + segment.path());
+            }
+            read(segment);
+            return segment.isOpen() ? lastIndex + 1 : segment.endIndex() + 1;
+        }
+
+        private void read(SegmentFile segment) {
+            try {
+                if (segment.isOpen()) {
+                    tornWrite = segment.readAfterCrash(this::onEntry).orElse(null);
+                } else {
+                    segment.read(this::onEntry);
+                }
+            } catch (DamagedSegmentException e) {
+                damage.add(e.file() + " (" + e.found() + ")");
+            } catch (IOException | DamagedDataException e) {
+                damage.add(segment.path() + " (unreadable: " + e.getMessage() + ")");
+            }
+        }
+
+        private boolean onEntry(StoredEntry entry) {
+            lastIndex = entry.index();
+            lastTerm = entry.term();
+            return true;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package io.dsfm.ratis.raft.server;
+
+import io.dsfm.ratis.metrics.Exposition;
+import java.util.List;
+import org.apache.ratis.metrics.MetricRegistries;
+import org.apache.ratis.metrics.MetricRegistryInfo;
+import org.apache.ratis.metrics.RatisMetricRegistry;
+import org.apache.ratis.metrics.impl.RatisMetricRegistryImpl;
+import org.apache.ratis.thirdparty.com.codahale.metrics.Counting;
+import org.apache.ratis.thirdparty.com.codahale.metrics.Gauge;
+import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
+import org.apache.ratis.thirdparty.com.codahale.metrics.Snapshot;
+import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Adds one node's Ratis metrics to a scrape. Ratis's client and data stream metrics are omitted, since DSFM uses
+ * neither.
+ *
+ * <p>Threading: any thread.
+ */
+final class RatisMetrics {
+
+    private RatisMetrics() {}
+
+    /**
+     * Adds the metrics.
+     *
+     * @param member the name of the node's division
+     * @param nodes the group's members, for the per-peer metrics
+     */
+    static void addTo(Exposition exposition, String member, List<String> nodes) {
+        for (RatisMetricRegistry registry : MetricRegistries.global().getMetricRegistries()) {
+            MetricRegistryInfo info = registry.getMetricRegistryInfo();
+            if (info.getPrefix().equals(member) && registry instanceof RatisMetricRegistryImpl found) {
+                for (RatisMetric metric : RatisMetric.values()) {
+                    if (metric.component.equals(info.getMetricsComponentName())) {
+                        add(exposition, found, metric, nodes);
+                    }
+                }
+            }
+        }
+    }
+
+    private static void add(
+            Exposition exposition, RatisMetricRegistryImpl registry, RatisMetric metric, List<String> nodes) {
+        if (metric.ratisName.contains(RatisMetric.PEER)) {
+            nodes.forEach(node -> add(
+                    exposition, registry.get(metric.ratisName.replace(RatisMetric.PEER, node)), metric, "peer", node));
+        } else {
+            add(exposition, registry.get(metric.ratisName), metric, null, "");
+        }
+    }
+
+    private static void add(
+            Exposition exposition,
+            @Nullable Metric found,
+            RatisMetric metric,
+            @Nullable String label,
+            String labelled) {
+        if (found instanceof Timer timer) {
+            Snapshot times = timer.getSnapshot();
+            exposition.addTimes(
+                    metric.metricName, metric.help, timer.getCount(), times.getMedian(), times.get99thPercentile());
+        } else if (found instanceof Counting counting) {
+            exposition.add(metric.metricName, metric.kind, metric.help, (double) counting.getCount(), label, labelled);
+        } else if (found instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
+            double value = number.doubleValue() * metric.factor;
+            exposition.add(metric.metricName, metric.kind, metric.help, value, label, labelled);
+        }
+    }
+}

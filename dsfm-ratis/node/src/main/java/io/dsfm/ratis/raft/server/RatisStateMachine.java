@@ -1,0 +1,290 @@
+package io.dsfm.ratis.raft.server;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.raft.RaftListener;
+import io.dsfm.ratis.raft.rpc.FlushHook;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SnapshotHandle;
+import io.dsfm.ratis.thread.Fatal;
+import io.dsfm.statemachine.Digest64;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
+import org.apache.ratis.statemachine.StateMachineStorage;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine that Ratis calls. It keeps no state, and translates each call for the {@link RaftListener}.
+ *
+ * <p>Threading: Ratis's threads.
+ */
+final class RatisStateMachine extends BaseStateMachine implements StateMachineStorage {
+
+    private final RaftListener listener;
+    private final RaftDirectory directory;
+    private final LogWorkerThread logWorker;
+    private final Fatal fatal;
+
+    /** Whether an entry has been applied or a snapshot restored since startup. */
+    private boolean hasApplied;
+
+    private boolean isAbandoned;
+
+    RatisStateMachine(RaftListener listener, RaftDirectory directory, LogWorkerThread logWorker, Fatal fatal) {
+        this.listener = listener;
+        this.directory = directory;
+        this.logWorker = logWorker;
+        this.fatal = fatal;
+    }
+
+    @Override
+    public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
+        super.initialize(server, groupId, storage);
+        getLifeCycle().startAndTransition(() -> continueAfter(listener.onOpening()));
+    }
+
+    @Override
+    public void pause() {
+        try {
+            listener.onInstalling();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot store the received snapshot: " + e.getMessage(), e);
+        }
+        if (getLifeCycleState() != LifeCycle.State.PAUSED) { // already paused if an earlier installation failed
+            getLifeCycle().transition(LifeCycle.State.PAUSING);
+            getLifeCycle().transition(LifeCycle.State.PAUSED);
+        }
+    }
+
+    @Override
+    public void reinitialize() throws IOException {
+        try {
+            getLifeCycle().startAndTransition(() -> continueAfter(listener.onInstalled()));
+        } catch (IOException | RuntimeException e) {
+            if (!tryAbandon()) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Returns whether the division is closing, in which case a failure must not be thrown: Ratis's apply thread would
+     * spin for ever, and the shutdown would wait for it. The remaining entries are ignored instead.
+     */
+    private boolean tryAbandon() {
+        RaftServer server = getServer().getNow(null);
+        isAbandoned = server != null && server.getLifeCycleState().isClosingOrClosed();
+        return isAbandoned;
+    }
+
+    private void continueAfter(@Nullable EntryId snapshot) {
+        if (snapshot != null) {
+            hasApplied = true;
+            setLastAppliedTermIndex(TermIndex.valueOf(snapshot.term(), snapshot.index()));
+        }
+    }
+
+    /** An append on the leader. Called in log order, under the log lock. */
+    @Override
+    public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
+        RaftServer.Division division = division();
+        byte[] bytes = LogData.of(transaction.getStateMachineLogEntry());
+        onAppended(division.getInfo().getCurrentTerm(), division.getRaftLog().getNextIndex(), bytes);
+        return transaction;
+    }
+
+    /**
+     * An append on a follower. Called in log order, under the log lock. Ratis also calls this on commit for entries
+     * that were in the log at startup; skipping their decoding speeds up the replay of a long log.
+     */
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        if (!listener.holds(entry.getTerm(), entry.getIndex())) {
+            onAppended(entry.getTerm(), entry.getIndex(), LogData.of(entry.getStateMachineLogEntry()));
+        }
+        return super.startTransaction(entry, role);
+    }
+
+    private void onAppended(long term, long index, byte[] bytes) {
+        try {
+            listener.onAppended(term, index, bytes);
+        } catch (IOException | RuntimeException e) {
+            fatal.onFatal("cannot execute a log entry: index=" + index + ", " + e.getMessage(), e);
+        }
+    }
+
+    /** Ratis calls this before each fsync. */
+    @Override
+    public CompletableFuture<Void> flush(long writtenIndex) {
+        logWorker.onWriting();
+        FlushHook.onFlushing(getServer().join());
+        listener.onFlushing(writtenIndex);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        LogEntryProto entry = transaction.getLogEntry();
+        if (isAbandoned) {
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        }
+        try {
+            if (!hasApplied) {
+                hasApplied = true;
+                listener.onGroupId(identity(entry));
+            }
+            listener.onCommitted(
+                    entry.getTerm(),
+                    entry.getIndex(),
+                    entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+        } catch (IOException | RuntimeException e) {
+            fatal.onFatal("cannot execute a log entry: index=" + entry.getIndex() + ", " + e.getMessage(), e);
+            if (!tryAbandon()) {
+                throw new IllegalStateException("stopping the node: index=" + entry.getIndex(), e);
+            }
+        }
+        return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    /**
+     * Derives the group id from the random Ratis client id in the first entry with inputs. The group id is therefore
+     * the same on all nodes of a group and differs between groups.
+     */
+    private static long identity(LogEntryProto first) {
+        long identity = Digest64.EMPTY;
+        for (byte one : first.getStateMachineLogEntry().getClientId().toByteArray()) {
+            identity = Digest64.append(identity, one);
+        }
+        return identity;
+    }
+
+    @Override
+    public void notifyTermIndexUpdated(long term, long index) {
+        super.notifyTermIndexUpdated(term, index);
+        listener.onCommittedEmpty(term);
+    }
+
+    /** A Raft configuration was committed or arrived with a snapshot. */
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        super.notifyConfigurationChanged(term, index, members);
+        if (RatisMembers.hasOrWillHave(members, getId().toString())) {
+            listener.onMember(new EntryId(term, index));
+        }
+    }
+
+    @Override
+    public CompletableFuture<Message> query(Message request) {
+        return listener.onQuery(request.getContent().toByteArray())
+                .thenApply(answer -> Message.valueOf(UnsafeByteOperations.unsafeWrap(answer)));
+    }
+
+    @Override
+    public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
+        report(info -> listener.onLeaderChanged(
+                info.getCurrentTerm(), Objects.toString(leader, null), getId().equals(leader)));
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        report(info -> listener.onSteppedDown(info.getCurrentTerm()));
+    }
+
+    @Override
+    public void notifyLeaderReady() {
+        report(info -> {
+            boolean leads = info.isLeader();
+            listener.onLeaderReady(info.getCurrentTerm(), getId().toString(), leads);
+        });
+    }
+
+    private void report(Consumer<DivisionInfo> event) {
+        try {
+            event.accept(division().getInfo());
+        } catch (IOException e) {
+            fatal.onFatal("the Raft division has been closed", e);
+        }
+    }
+
+    private RaftServer.Division division() throws IOException {
+        return getServer().join().getDivision(getGroupId());
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, LogEntryProto failed) {
+        fatal.onFatal("cannot write the log: entry=" + (failed == null ? "none" : failed.getIndex()), cause);
+    }
+
+    @Override
+    public void close() throws IOException {
+        getLifeCycle().checkStateAndClose(() -> {
+            try {
+                listener.onClosing();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted while the instances stopped", e);
+            }
+        });
+    }
+
+    /** The node takes snapshots on its own schedule, so this only reports the newest. */
+    @Override
+    public long takeSnapshot() {
+        SnapshotInfo latest = getLatestSnapshot();
+        return latest == null ? -1 : latest.getIndex();
+    }
+
+    @Override
+    public StateMachineStorage getStateMachineStorage() {
+        return this;
+    }
+
+    @Override
+    public @Nullable SnapshotInfo getLatestSnapshot() {
+        SnapshotHandle latest = listener.latestSnapshot();
+        return latest == null ? null : latest.info();
+    }
+
+    @Override
+    public File getSnapshotDir() {
+        return directory.snapshots().toFile();
+    }
+
+    @Override
+    public File getTmpDir() {
+        return directory.temporary().toFile();
+    }
+
+    // The node creates and prunes its snapshots itself.
+
+    @Override
+    public void init(RaftStorage storage) {}
+
+    @Override
+    public void format() {}
+
+    @Override
+    public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) {}
+}

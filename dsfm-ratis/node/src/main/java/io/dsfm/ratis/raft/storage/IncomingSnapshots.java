@@ -1,0 +1,51 @@
+package io.dsfm.ratis.raft.storage;
+
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.FileTree;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** The snapshots that Ratis is receiving, each in a temporary directory that is named after its transfer. */
+public record IncomingSnapshots(RaftDirectory directory) {
+
+    private static final String PREFIX = "snapshot-";
+
+    /**
+     * Fsyncs them. A snapshot must be durable before Ratis renames it into place, acknowledges it to the leader, and
+     * discards the log and the previous snapshot.
+     */
+    public void force() throws IOException {
+        try (DirectoryStream<Path> transfers = Files.newDirectoryStream(directory.temporary(), PREFIX + "*")) {
+            for (Path transfer : transfers) {
+                try (Stream<Path> all = Files.walk(transfer)) {
+                    for (Path each : (Iterable<Path>) all::iterator) {
+                        DurableFile.force(each);
+                    }
+                }
+            }
+        }
+    }
+
+    /** Deletes the leftovers of all transfers except one. */
+    public void deleteExcept(String transferId) throws IOException {
+        delete(PREFIX + "*", PREFIX + transferId);
+    }
+
+    /** Deletes every incomplete snapshot, including those that the node wrote itself. */
+    public void deleteAll() throws IOException {
+        delete("snapshot*", "");
+    }
+
+    private void delete(String glob, String kept) throws IOException {
+        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory.temporary(), glob)) {
+            for (Path leftover : leftovers) {
+                if (!kept.equals(String.valueOf(leftover.getFileName()))) {
+                    FileTree.delete(leftover);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.dsfm.ratis.raft.storage;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.raft.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.segment.SegmentFile;
+import io.dsfm.ratis.raft.segment.SegmentName;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Completes an interrupted log purge. Ratis deletes obsolete segments newest first, so a crash during a purge leaves a
+ * gap. Ratis refuses to start on a log with a gap, even though everything before the gap is obsolete.
+ *
+ * <p>The gap can also follow the last segment: after a crash during a snapshot installation, or a power failure that
+ * lost the end of the log, the log ends before the snapshot. Ratis starts on such a log but then rejects every append.
+ */
+public final class InterruptedPurge {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InterruptedPurge.class);
+
+    /** No entry has this term. */
+    private static final long NOT_THERE = -1;
+
+    private InterruptedPurge() {}
+
+    /**
+     * Deletes the segments before the last gap if a snapshot covers them. Deletes all segments if the log ends before
+     * the snapshot, or has an entry of another term at the snapshot's index.
+     *
+     * @param directory the segment directory
+     * @param covered the last entry of an intact snapshot
+     */
+    public static void finish(Path directory, EntryId covered) throws IOException {
+        delete(obsolete(directory, covered));
+    }
+
+    /** Whether {@link #finish} would delete anything. */
+    public static boolean isPending(Path directory, EntryId covered) throws IOException {
+        return !obsolete(directory, covered).isEmpty();
+    }
+
+    private static List<SegmentName> obsolete(Path directory, EntryId covered) throws IOException {
+        long coveredThrough = covered.index();
+        List<SegmentName> segments = SegmentName.in(directory);
+        for (SegmentName segment : segments) {
+            boolean isThere = segment.firstIndex() <= coveredThrough && coveredThrough <= segment.endIndex();
+            if (isThere && termAt(segment, coveredThrough) != covered.term()) {
+                return segments;
+            }
+        }
+        if (!segments.isEmpty() && segments.get(segments.size() - 1).endIndex() < coveredThrough) {
+            return segments;
+        }
+        for (int i = segments.size() - 1; i > 0; i--) {
+            long next = segments.get(i).firstIndex();
+            if (segments.get(i - 1).endIndex() < next - 1) {
+                return next - 1 <= coveredThrough ? segments.subList(0, i) : List.of();
+            }
+        }
+        return List.of();
+    }
+
+    /** The term of an entry; {@link #NOT_THERE} if the segment ends before it. */
+    private static long termAt(SegmentName segment, long index) throws IOException {
+        long[] term = {NOT_THERE};
+        try (SegmentFile file = SegmentFile.open(segment.path()).orElseThrow()) {
+            file.read(entry -> {
+                term[0] = entry.index() == index ? entry.term() : NOT_THERE;
+                return entry.index() < index;
+            });
+            return term[0];
+        } catch (DamagedDataException | DamagedSegmentException e) {
+            throw new IOException("a log segment became unreadable during startup: file=" + segment.path(), e);
+        }
+    }
+
+    private static void delete(List<SegmentName> segments) throws IOException {
+        for (SegmentName segment : segments) {
+            LOG.warn("deleting a log segment that a snapshot supersedes: file={}", segment.path());
+            Files.delete(segment.path());
+        }
+    }
+}

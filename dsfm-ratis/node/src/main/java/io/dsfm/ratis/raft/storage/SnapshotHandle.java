@@ -1,0 +1,33 @@
+package io.dsfm.ratis.raft.storage;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+
+/** A snapshot as Ratis sends it to a follower, which verifies it against a checksum. */
+public record SnapshotHandle(SnapshotName name, SingleFileSnapshotInfo info) {
+
+    /** Reads {@code content}, which has that name or will get it, to compute the checksum. */
+    public static SnapshotHandle of(SnapshotName name, Path content) throws IOException {
+        return new SnapshotHandle(name, info(name, MD5FileUtil.computeMd5ForFile(content.toFile())));
+    }
+
+    /** Reads nothing. The checksum is computed while the snapshot is sent. */
+    public static SnapshotHandle unread(SnapshotName name) {
+        return new SnapshotHandle(name, info(name, null));
+    }
+
+    /** Writes the {@link SnapshotName#checksumFile}. */
+    public void saveChecksum() throws IOException {
+        MD5FileUtil.saveMD5File(name.file().toFile(), info.getFile().getFileDigest());
+    }
+
+    private static SingleFileSnapshotInfo info(SnapshotName name, @Nullable MD5Hash md5) {
+        return new SingleFileSnapshotInfo(new FileInfo(name.file(), md5), TermIndex.valueOf(name.term(), name.index()));
+    }
+}

@@ -1,0 +1,43 @@
+package io.dsfm.ratis.raft.storage;
+
+import io.dsfm.ratis.core.EntryId;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.ratis.util.MD5FileUtil;
+
+/** A snapshot file, and the last included entry according to its name. */
+public record SnapshotName(Path file, long term, long index) {
+
+    private static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
+
+    public EntryId entry() {
+        return new EntryId(term, index);
+    }
+
+    /** The file in which Ratis keeps the snapshot's checksum. */
+    public Path checksumFile() {
+        return MD5FileUtil.getDigestFileForFile(file.toFile()).toPath();
+    }
+
+    /** Lists the snapshots in a directory from file names alone, newest first. */
+    public static List<SnapshotName> in(Path directory) throws IOException {
+        List<SnapshotName> found = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*")) {
+            for (Path file : files) {
+                Matcher name = NAME.matcher(file.getFileName().toString());
+                if (name.matches()) {
+                    found.add(new SnapshotName(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
+                }
+            }
+        }
+        found.sort(Comparator.comparingLong(SnapshotName::index).reversed());
+        return found;
+    }
+}

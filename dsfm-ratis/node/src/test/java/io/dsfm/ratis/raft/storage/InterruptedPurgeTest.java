@@ -1,0 +1,92 @@
+package io.dsfm.ratis.raft.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.raft.segment.Records;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a process leaves that dies while Ratis purges the log. */
+final class InterruptedPurgeTest {
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void whatIsBeforeTheGapGoesIfASnapshotHoldsIt() throws Exception {
+        write("log_0-9", "log_10-19", "log_30-39", "log_inprogress_40", "raft-meta");
+
+        InterruptedPurge.finish(directory, new EntryId(1, 29));
+
+        assertThat(files()).containsExactly("log_30-39", "log_inprogress_40", "raft-meta");
+    }
+
+    @Test
+    void whatNoSnapshotHoldsStays() throws Exception {
+        write("log_0-9", "log_10-19", "log_30-39", "log_inprogress_40");
+
+        InterruptedPurge.finish(directory, new EntryId(1, 28));
+
+        assertThat(files()).containsExactly("log_0-9", "log_10-19", "log_30-39", "log_inprogress_40");
+    }
+
+    @Test
+    void aLogWithoutAGapStaysWhole() throws Exception {
+        write("log_0-9", "log_10-19", "log_inprogress_20");
+
+        InterruptedPurge.finish(directory, new EntryId(1, 19));
+
+        assertThat(files()).containsExactly("log_0-9", "log_10-19", "log_inprogress_20");
+    }
+
+    @Test
+    void aLogThatEndsBeforeTheSnapshotGoes() throws Exception {
+        write("log_0-9", "log_inprogress_10", "raft-meta");
+
+        InterruptedPurge.finish(directory, new EntryId(1, 11));
+
+        assertThat(files()).containsExactly("raft-meta");
+    }
+
+    @Test
+    void aLogThatHasAnotherEntryInThePlaceOfTheSnapshotsLastGoes() throws Exception {
+        write("log_0-9", "log_inprogress_10", "raft-meta");
+
+        InterruptedPurge.finish(directory, new EntryId(2, 5));
+
+        assertThat(files()).containsExactly("raft-meta");
+    }
+
+    /** Segments with entries of term 1; an open one has one entry. */
+    private void write(String... names) throws IOException {
+        for (String name : names) {
+            Matcher range =
+                    Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?").matcher(name);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            if (range.matches()) {
+                bytes.writeBytes(Records.HEADER);
+                long first = Long.parseLong(range.group(1));
+                long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
+                for (long index = first; index <= last; index++) {
+                    bytes.writeBytes(Records.record(index));
+                }
+            }
+            Files.write(directory.resolve(name), bytes.toByteArray());
+        }
+    }
+
+    private List<String> files() throws IOException {
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.map(file -> file.getFileName().toString()).sorted().toList();
+        }
+    }
+}
