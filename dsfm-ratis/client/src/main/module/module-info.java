@@ -17,11 +17,8 @@ module io.dsfm.client {
 
     exports io.dsfm.ratis.client;
     exports io.dsfm.ratis.config;
-    exports io.dsfm.ratis.jar;
     exports io.dsfm.ratis.proto;
     exports io.dsfm.ratis.stream;
     exports io.dsfm.ratis.tls;
     exports io.dsfm.ratis.wire;
-
-    uses io.dsfm.statemachine.StateMachineProvider;
 }

@@ -8,7 +8,6 @@ module io.dsfm.client {
 
     exports io.dsfm.ratis.client;
     exports io.dsfm.ratis.config;
-    exports io.dsfm.ratis.jar;
     exports io.dsfm.ratis.proto;
     exports io.dsfm.ratis.stream;
     exports io.dsfm.ratis.tls;
@@ -17,7 +16,6 @@ module io.dsfm.client {
     exports io.dsfm.shaded.com.google.protobuf;
 
     uses io.dsfm.shaded.org.slf4j.spi.SLF4JServiceProvider;
-    uses io.dsfm.statemachine.StateMachineProvider;
 
     provides io.dsfm.shaded.org.slf4j.spi.SLF4JServiceProvider with
             io.dsfm.shaded.log.ProgramLog;

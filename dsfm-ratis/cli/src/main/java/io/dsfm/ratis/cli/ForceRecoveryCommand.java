@@ -2,8 +2,8 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.StoppedDirectory;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.directory.StoppedDirectory;
 import io.dsfm.ratis.node.backup.RecoverableData;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import java.io.IOException;

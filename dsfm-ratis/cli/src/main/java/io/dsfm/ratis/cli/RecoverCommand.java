@@ -1,13 +1,13 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.config.AbandonedData;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.config.StoppedDirectory;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinState;
+import io.dsfm.ratis.directory.AbandonedData;
+import io.dsfm.ratis.directory.DataIdentity;
+import io.dsfm.ratis.directory.StoppedDirectory;
 import io.dsfm.ratis.node.backup.RecoverableData;
 import java.io.IOException;
 import java.nio.file.Files;

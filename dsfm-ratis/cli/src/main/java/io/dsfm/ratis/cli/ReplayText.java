@@ -2,8 +2,8 @@ package io.dsfm.ratis.cli;
 
 import static io.dsfm.ratis.cli.ReplayReport.hex;
 
-import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.core.OutputReader;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.replay.Difference;
 import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayEnd;

@@ -2,12 +2,12 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
-import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.config.VariantCheck;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.preflight.VariantCheck;
 import io.dsfm.ratis.version.Builds;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;

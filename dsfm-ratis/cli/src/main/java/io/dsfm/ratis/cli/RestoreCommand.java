@@ -2,11 +2,11 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.backup.Restore;
 import io.dsfm.ratis.node.backup.Restore.Restored;
 import io.dsfm.ratis.node.backup.RestorePoint;
+import io.dsfm.ratis.preflight.VariantCheck;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

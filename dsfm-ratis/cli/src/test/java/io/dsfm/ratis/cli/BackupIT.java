@@ -9,7 +9,7 @@ import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.cluster.NodeProcess;
-import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import java.io.File;

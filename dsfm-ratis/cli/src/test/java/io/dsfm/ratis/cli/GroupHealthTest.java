@@ -3,8 +3,8 @@ package io.dsfm.ratis.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cluster.FreePorts;
-import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import java.io.IOException;

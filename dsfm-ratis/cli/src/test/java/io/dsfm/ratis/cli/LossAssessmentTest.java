@@ -2,10 +2,10 @@ package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.backup.RecoverableData;
 import java.nio.file.Path;
 import java.time.Duration;

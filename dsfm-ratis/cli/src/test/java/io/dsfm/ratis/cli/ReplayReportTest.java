@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.dsfm.ratis.config.DataIdentity;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.replay.Difference;
 import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayEnd;

@@ -42,8 +42,8 @@ public final class DamagedDataException extends Exception {
         this.remedy = remedy;
     }
 
-    /** Creates an exception for the data of an abandoned group; {@code mark} is the marker file. */
-    static DamagedDataException abandoned(Path mark, String found, String remedy) {
+    /** Internal: creates an exception for the data of an abandoned group; {@code mark} is the marker file. */
+    public static DamagedDataException abandoned(Path mark, String found, String remedy) {
         return new DamagedDataException(found + "; " + remedy, mark, found, remedy);
     }
 

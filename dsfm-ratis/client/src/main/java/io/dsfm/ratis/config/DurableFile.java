@@ -16,7 +16,7 @@ import java.nio.file.Path;
 public final class DurableFile {
 
     /** The suffix of the temporary file. */
-    static final String TEMP_SUFFIX = ".new";
+    public static final String TEMP_SUFFIX = ".new";
 
     private DurableFile() {}
 

@@ -5,12 +5,12 @@ import java.util.Comparator;
 import java.util.Locale;
 
 /** Suggests corrections for mistyped words. */
-final class NearestWord {
+public final class NearestWord {
 
     private NearestWord() {}
 
     /** Returns {@code " (did you mean 'x'?)"} for the closest known word, or an empty string if none is close. */
-    static String hint(String word, Collection<String> known) {
+    public static String hint(String word, Collection<String> known) {
         int farthest = Math.max(2, word.length() / 3);
         return known.stream()
                 .filter(candidate -> distance(word, candidate) <= farthest)

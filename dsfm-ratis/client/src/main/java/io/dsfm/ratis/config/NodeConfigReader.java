@@ -39,8 +39,13 @@ public final class NodeConfigReader {
     public static final Pattern NAME = Pattern.compile("[a-zA-Z0-9._-]{1,64}");
 
     private static final String NAME_RULE = "1 to 64 characters of a-z, A-Z, 0-9, '.', '_' and '-'";
-    static final Pattern LABEL = Pattern.compile("[a-z0-9-]{1,64}");
-    static final String LABEL_RULE = "1 to 64 characters of a-z, 0-9 and '-'";
+
+    /** Internal: the valid names of applications and variants. */
+    public static final Pattern LABEL = Pattern.compile("[a-z0-9-]{1,64}");
+
+    /** Internal: describes {@link #LABEL} in messages. */
+    public static final String LABEL_RULE = "1 to 64 characters of a-z, 0-9 and '-'";
+
     private static final Pattern POLICY = Pattern.compile("earliest|sticky:[1-9][0-9]{0,8}|agree:[1-8]");
     private static final String POLICY_RULE = "earliest, sticky:WINDOW or agree:N";
     private static final String NODE_SOURCES = ", here, in " + Overrides.NODE_VARIABLE + " or with --set node=NAME";

@@ -34,8 +34,8 @@ public final class SupersededData {
         return failure;
     }
 
-    /** Throws if the directory is marked. */
-    static void requireNone(Path directory) throws IOException, DamagedDataException {
+    /** Internal: throws if the directory is marked. */
+    public static void requireNone(Path directory) throws IOException, DamagedDataException {
         Path file = directory.resolve(FILE);
         if (Files.exists(file)) {
             throw failure(directory, new String(Files.readAllBytes(file), UTF_8).strip());

@@ -1,7 +1,6 @@
 /**
- * A node's configuration and its startup checks: the immutable {@link io.dsfm.ratis.config.NodeConfig}, its YAML reader
- * and writer, the lookup of variants, and the data directory's lock and identity. This package does not depend on the
- * code that uses these values.
+ * A node's configuration: the immutable {@link io.dsfm.ratis.config.NodeConfig} and its YAML reader and writer. This
+ * package does not depend on the code that uses these values.
  */
 @NullMarked
 package io.dsfm.ratis.config;

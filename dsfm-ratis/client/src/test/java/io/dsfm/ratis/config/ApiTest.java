@@ -3,8 +3,6 @@ package io.dsfm.ratis.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -92,17 +90,5 @@ final class ApiTest {
         assertThatThrownBy(() -> read(yaml.replace("\\n", "\n")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message);
-    }
-
-    @Test
-    void aPortInUseIsNamed() throws Exception {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String address = "127.0.0.1:" + taken.getLocalPort();
-            NodeConfig config = read("listen: {raft: '%1$s', client: '%1$s', http: '%1$s'}".formatted(address))
-                    .withApi(Api.at(HostPort.parse(address)));
-
-            assertThatThrownBy(() -> ListenCheck.check(config))
-                    .hasMessageContaining("api.address: cannot listen at " + address);
-        }
     }
 }

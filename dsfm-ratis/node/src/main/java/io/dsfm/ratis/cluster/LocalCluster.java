@@ -1,11 +1,11 @@
 package io.dsfm.ratis.cluster;
 
-import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
 import io.dsfm.ratis.config.NodeConfigWriter;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.VariantCheck;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.node.instance.VersionedReplicas.Build;
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.preflight.VariantCheck;
 import io.dsfm.ratis.version.Builds;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachineProvider;

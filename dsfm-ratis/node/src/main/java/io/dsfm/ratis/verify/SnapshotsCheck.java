@@ -1,7 +1,7 @@
 package io.dsfm.ratis.verify;
 
-import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.DurationText;
-import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.host.JvmFlags;
 import io.dsfm.ratis.thread.Nice;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.Surroundings;
 import io.dsfm.ratis.peer.MemoryLinks;

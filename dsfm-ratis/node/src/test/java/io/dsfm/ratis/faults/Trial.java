@@ -1,6 +1,6 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.proto.Status;
 import java.io.IOException;

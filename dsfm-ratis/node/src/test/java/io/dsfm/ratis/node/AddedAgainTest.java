@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.raft.ElectionGuard;

@@ -4,9 +4,9 @@ import static io.dsfm.ratis.node.LedgerMachine.input;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Release;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.raft.Membership;
 import io.dsfm.ratis.raft.RaftStatus;

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.config.FileTree;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.node.membership.MemberChanges;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.proto.MemberAction;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.dsfm.ratis.node.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.backup.SnapshotAndLog.Extent;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.node.join.JoinStateFile;

@@ -3,12 +3,12 @@ package io.dsfm.ratis.node.membership;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.DataDirectory;
-import io.dsfm.ratis.config.DataIdentity;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
+import io.dsfm.ratis.directory.DataDirectory;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.raft.MemberList;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.DataIdentity;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
-import io.dsfm.ratis.config.DataIdentity;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.disk.StepwiseTruncation;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.replay.stored;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.DataIdentity;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.log.SkipFile;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotName;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.peers;
 
-import io.dsfm.ratis.config.FileTree;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.harness.process.LineProcess;
 import io.dsfm.ratis.harness.process.ProcessUsage;
 import java.io.IOException;

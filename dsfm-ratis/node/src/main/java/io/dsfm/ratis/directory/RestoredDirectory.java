@@ -1,8 +1,13 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.directory;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.Directories;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.NodeConfig;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,6 +1,12 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.preflight;
 
+import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.Network;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.directory.DataDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

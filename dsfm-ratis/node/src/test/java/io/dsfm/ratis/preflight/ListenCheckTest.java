@@ -1,8 +1,13 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.preflight;
 
+import io.dsfm.ratis.config.Api;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.directory.TestConfigs;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -35,6 +40,16 @@ final class ListenCheckTest {
             assertThatThrownBy(() -> ListenCheck.check(config(new Member("n1", client, client, http))))
                     .isInstanceOf(ConfigException.class)
                     .hasMessageContaining("members[0].http-address: cannot listen at " + http);
+        }
+    }
+
+    @Test
+    void namesAnApiPortThatIsInUse() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            HostPort address = new HostPort("127.0.0.1", taken.getLocalPort());
+
+            assertThatThrownBy(() -> ListenCheck.check(config(address, address).withApi(Api.at(address))))
+                    .hasMessageContaining("api.address: cannot listen at " + address);
         }
     }
 

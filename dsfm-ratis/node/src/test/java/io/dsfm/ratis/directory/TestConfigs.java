@@ -1,5 +1,7 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.directory;
 
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
@@ -9,11 +11,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Configurations with defaults wherever a test does not care. */
-final class TestConfigs {
+public final class TestConfigs {
 
     private TestConfigs() {}
 
-    static NodeConfig config(String group, String node, String application, List<String> variants, Path directory) {
+    public static NodeConfig config(String group, String node, String application, List<String> variants, Path directory) {
         return config(group, node, List.of(node), application, variants, directory);
     }
 

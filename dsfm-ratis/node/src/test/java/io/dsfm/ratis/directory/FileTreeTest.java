@@ -1,4 +1,4 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

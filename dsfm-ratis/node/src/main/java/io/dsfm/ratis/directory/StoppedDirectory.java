@@ -1,4 +1,4 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.directory;
 
 import static java.nio.file.StandardOpenOption.READ;
 

@@ -1,7 +1,9 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

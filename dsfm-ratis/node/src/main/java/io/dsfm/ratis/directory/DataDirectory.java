@@ -1,11 +1,16 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.directory;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.Directories;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.SupersededData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -118,7 +123,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Returns the application version of the stored data, or {@code own} if there is none. */
-    static int storedVersion(NodeConfig config, int own) throws DamagedDataException {
+    public static int storedVersion(NodeConfig config, int own) throws DamagedDataException {
         try {
             return Files.exists(config.dataDirectory().resolve(DataIdentity.FILE))
                     ? DataIdentity.read(config.dataDirectory()).specificationVersion()
@@ -152,7 +157,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Reports another process that holds the directory lock. Such a process probably holds the node's ports too. */
-    static Optional<Problem> findOtherProcess(NodeConfig config) {
+    public static Optional<Problem> findOtherProcess(NodeConfig config) {
         Path file = config.dataDirectory().resolve(LOCK_FILE);
         if (!Files.exists(file)) {
             return Optional.empty();

@@ -1,9 +1,11 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.directory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

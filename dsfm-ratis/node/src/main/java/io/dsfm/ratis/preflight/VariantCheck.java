@@ -1,6 +1,15 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.preflight;
 
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NearestWord;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.config.SizeText;
+import io.dsfm.ratis.directory.DataDirectory;
+import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;

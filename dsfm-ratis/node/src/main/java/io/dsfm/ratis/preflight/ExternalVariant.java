@@ -1,4 +1,4 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.preflight;
 
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachine;

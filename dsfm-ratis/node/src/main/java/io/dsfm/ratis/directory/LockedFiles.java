@@ -1,4 +1,4 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.directory;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
