@@ -2,8 +2,8 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.upgrade.version.OutputText;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.ratis.version.OutputText;
 import io.dsfm.statemachine.TextFormat;
 import org.jspecify.annotations.Nullable;
 

@@ -9,6 +9,8 @@ import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.lifecycle.NodeState;
+import io.dsfm.ratis.node.upgrade.InstalledBuilds;
+import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.preflight.ListenCheck;
 import io.dsfm.ratis.preflight.VariantCheck;
@@ -169,7 +171,10 @@ public final class DsfmNode implements AutoCloseable {
             PermissionCheck.require(config);
             VersionArchive archive =
                     new VersionArchive(directory.path(), builds, RaftStarter.newestSnapshot(config, directory.path()));
-            archive.requireCompatibleJars(); // before anything in the directory changes
+            String conflict = archive.checkJars(); // before anything in the directory changes
+            if (conflict != null) {
+                throw new NodeStartException(NodeStartException.Kind.CONFIGURATION, conflict);
+            }
             StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network());
             parts = new NodeParts(lifecycle, stored, builds, archive, surroundings, removed, fatal);
             gateway = parts.start();

@@ -2,9 +2,9 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.live.ResultLine;
 import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.upgrade.version.OutputText;
 import io.dsfm.ratis.stream.ResultCodec;
 import io.dsfm.ratis.stream.StreamResult;
-import io.dsfm.ratis.version.OutputText;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;

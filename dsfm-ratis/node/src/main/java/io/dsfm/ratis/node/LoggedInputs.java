@@ -2,8 +2,8 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.node.upgrade.version.OutputText;
 import io.dsfm.ratis.raft.LogReader;
-import io.dsfm.ratis.version.OutputText;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -10,6 +10,8 @@ import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.core.RequestKey;
 import io.dsfm.ratis.gateway.Denials;
 import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.node.upgrade.InstalledBuilds;
+import io.dsfm.ratis.node.upgrade.VersionSpans;
 import io.dsfm.ratis.proto.VersionSchema;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.ClientTls;

@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.node.upgrade.VersionSpans;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.server.RatisReplica;

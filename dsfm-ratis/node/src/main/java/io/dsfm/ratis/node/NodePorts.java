@@ -14,6 +14,7 @@ import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.membership.MembershipListener;
+import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.wire.Transport;
 import java.io.UncheckedIOException;

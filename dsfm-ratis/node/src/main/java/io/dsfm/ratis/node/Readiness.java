@@ -6,7 +6,7 @@ import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.release.Snapshots;
+import io.dsfm.ratis.node.snapshot.job.Snapshots;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.tls.NodeTls;
 import java.io.File;

@@ -11,9 +11,10 @@ import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.instance.VersionTrial;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.node.upgrade.replica.VersionTrial;
+import io.dsfm.ratis.node.upgrade.replica.VersionedReplicas;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.VersionTried;
@@ -223,7 +224,7 @@ final class ActivateFaultsTest extends VersionedGroup {
             Execution execution = group.node("n1").parts().execution;
             Instance instance = execution.instances().get(0);
 
-            VersionTrial trial = instance.versions()
+            VersionTrial trial = VersionedReplicas.of(instance)
                     .tryOut(instance, new VersionTrial.Request(2, false, execution.feed(), directory));
 
             eventually(

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * A group of nodes in this process, on real sockets and files, for tests. It keeps its leader on an overloaded machine
  * (see {@link Elections}), unless the test sets the timeouts.
  */
-final class TestGroup implements AutoCloseable {
+public final class TestGroup implements AutoCloseable {
 
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -78,7 +78,7 @@ final class TestGroup implements AutoCloseable {
     private StateMachineCatalog catalog = LedgerMachine.catalog();
     private long nextClientId = 1;
 
-    TestGroup(Path directory, String... variantsOfNodes) {
+    public TestGroup(Path directory, String... variantsOfNodes) {
         this.directory = directory;
         members = new TestMembers(variantsOfNodes);
         partition.refusePreVotesAt(node -> reachable().stream()
@@ -189,7 +189,7 @@ final class TestGroup implements AutoCloseable {
         return this;
     }
 
-    NodeConfig config(String node) {
+    public NodeConfig config(String node) {
         NodeConfig config = new NodeConfig(
                         name,
                         node,
@@ -208,7 +208,7 @@ final class TestGroup implements AutoCloseable {
     }
 
     /** Each node's configuration is changed by this. */
-    TestGroup configure(UnaryOperator<NodeConfig> change) {
+    public TestGroup configure(UnaryOperator<NodeConfig> change) {
         configure = change;
         return this;
     }

@@ -14,7 +14,7 @@ import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
-import io.dsfm.ratis.version.ProviderVersions;
+import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;

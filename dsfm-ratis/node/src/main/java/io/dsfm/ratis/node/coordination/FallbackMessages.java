@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.coordination;
 import io.dsfm.ratis.core.FallbackPoll;
 import io.dsfm.ratis.core.FallbackPoll.Question;
 import io.dsfm.ratis.core.FallbackVerdict;
+import io.dsfm.ratis.node.snapshot.schedule.SnapshotMessages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.FallbackVerdict;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.FallbackPeers;
+import io.dsfm.ratis.node.snapshot.schedule.SnapshotMessages;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;

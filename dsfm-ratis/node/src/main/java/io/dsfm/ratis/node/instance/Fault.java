@@ -42,7 +42,7 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
     }
 
     /** Returns an exception that has a thread's current stack. */
-    static Throwable stackOf(Thread thread) {
+    public static Throwable stackOf(Thread thread) {
         Throwable stack = new Throwable("the stack of " + thread.getName());
         stack.setStackTrace(thread.getStackTrace());
         return stack;
@@ -54,7 +54,7 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
         return named.find() ? named.group(1) : methodOnStack(cause);
     }
 
-    static String methodOnStack(Throwable cause) {
+    public static String methodOnStack(Throwable cause) {
         List<String> frames = frames(cause);
         int outermost = outermost(frames);
         if (outermost < 0) {

@@ -337,9 +337,8 @@ public final class Instance implements Runnable {
         fail(QuarantineReason.WITHOUT_VERSION, Quarantine.WITHOUT_VERSION);
     }
 
-    /** Returns the builds that the instance can switch between. */
-    public VersionedReplicas versions() {
-        return store.versions();
+    public ReplicaStore store() {
+        return store;
     }
 
     private boolean doNext() throws IOException {
@@ -481,7 +480,7 @@ public final class Instance implements Runnable {
 
     /** Returns the provider of the running version. */
     public StateMachineProvider provider() {
-        VersionedReplicas.Build build = store.build();
+        Build build = store.build();
         return build == null ? provider : build.provider();
     }
 
@@ -492,7 +491,7 @@ public final class Instance implements Runnable {
 
     /** Returns the profile of the running version. */
     public InstanceProfile profile() {
-        VersionedReplicas.Build build = store.build();
+        Build build = store.build();
         return build == null ? profile : build.profile();
     }
 

@@ -42,7 +42,7 @@ public interface ReplicaStore {
     }
 
     /** Returns the build that the replica currently runs, or null if the store has only one. */
-    default VersionedReplicas.@Nullable Build build() {
+    default @Nullable Build build() {
         return null;
     }
 
@@ -51,11 +51,6 @@ public interface ReplicaStore {
 
     /** Leaves the closing of the latest replica to whoever still uses it. */
     default void forgetLatest() {}
-
-    /** Returns the store's version changes. */
-    default VersionedReplicas versions() {
-        throw new UnsupportedOperationException("this store has a single version");
-    }
 
     /**
      * Corrects the version of the initial state, after the log turned out to start with another one.

@@ -459,7 +459,7 @@ public final class Execution implements InstanceListener {
     }
 
     /** The slowest trusted instance, which can be paused with the least effect on results. */
-    Instance leastAdvanced() {
+    public Instance leastAdvanced() {
         Instance most = mostAdvanced();
         return instances.stream()
                 .filter(instance -> instance != most && instance.isTrusted())

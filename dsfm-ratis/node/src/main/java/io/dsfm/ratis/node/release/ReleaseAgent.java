@@ -469,7 +469,7 @@ public final class ReleaseAgent {
     }
 
     /** All trusted instances agree up to this position, inclusive. */
-    long comparedPosition() {
+    public long comparedPosition() {
         return comparedPosition;
     }
 

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.remote;
 
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.version.SearchMain;
-import io.dsfm.ratis.version.SearchRequest;
+import io.dsfm.ratis.node.upgrade.version.SearchMain;
+import io.dsfm.ratis.node.upgrade.version.SearchRequest;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

@@ -1,0 +1,209 @@
+package io.dsfm.ratis.node.upgrade;
+
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.jar.Variants;
+import io.dsfm.ratis.node.instance.Build;
+import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.preflight.VariantCheck;
+import io.dsfm.statemachine.SchemaChange;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The builds of the application that a node can run.
+ *
+ * <p>When the group changes to a version that a full (non-shadow) instance does not execute, the instance switches to
+ * one of the shadows' builds of that version, assigned round-robin. The variants of a {@link
+ * io.dsfm.statemachine.VariantSource} are one implementation, so there a single shadow stands for all variants in its
+ * jar, and each instance keeps its variant and its settings.
+ *
+ * <p>The instance keeps its process options, unless the old or the new build is an external program, which can run only
+ * itself.
+ *
+ * <p>Threading: immutable.
+ */
+public final class InstalledBuilds {
+
+    private static final Logger LOG = LoggerFactory.getLogger(InstalledBuilds.class);
+
+    private final List<Build> full = new ArrayList<>();
+    private final List<Build> shadows = new ArrayList<>();
+    private final Map<Integer, List<Build>> others = new LinkedHashMap<>();
+    private final List<List<Build>> ofInstances = new ArrayList<>();
+    private final int version;
+
+    /** Pairs the configured instances with their providers; {@code version} is the version of the node's data. */
+    public InstalledBuilds(NodeConfig config, VariantCheck.Chosen chosen, int version) {
+        this.version = version;
+        List<InstanceProfile> instances = config.fullInstances();
+        for (int i = 0; i < instances.size(); i++) {
+            full.add(new Build(instances.get(i), chosen.full().get(i)));
+        }
+        for (int i = 0; i < config.shadows().size(); i++) {
+            Build shadow = new Build(config.shadows().get(i), chosen.shadows().get(i));
+            shadows.add(shadow);
+            if (shadow.version() != full.get(0).version()) {
+                others.computeIfAbsent(shadow.version(), key -> new ArrayList<>())
+                        .add(shadow);
+            }
+        }
+        for (int i = 0; i < full.size(); i++) {
+            List<Build> all = new ArrayList<>(List.of(full.get(i)));
+            for (List<Build> builds : others.values()) {
+                all.add(withProcessOf(full.get(i), successor(i, builds)));
+            }
+            ofInstances.add(List.copyOf(all));
+        }
+    }
+
+    /** The version of the node's data. */
+    public int version() {
+        return version;
+    }
+
+    public boolean hasSeveralVersions() {
+        return !others.isEmpty()
+                || full.stream().allMatch(build -> build.provider().minSpecificationVersion() < build.version());
+    }
+
+    /**
+     * The version to declare in handshakes. A node without data can start with any version that it has.
+     *
+     * @param identity the group id, or {@link Introduction#NONE} if the node has no data
+     * @param present the version that the node runs
+     */
+    public int handshakeVersion(long identity, int present) {
+        return identity == Introduction.NONE && hasSeveralVersions() ? Introduction.ANY_VERSION : present;
+    }
+
+    public List<Build> shadows() {
+        return shadows;
+    }
+
+    /** The number of full instances. */
+    public int instances() {
+        return full.size();
+    }
+
+    /** The builds that an instance can run: its configured build, then one for each other version of the shadows. */
+    public List<Build> of(int instance) {
+        return ofInstances.get(instance);
+    }
+
+    /**
+     * The schema of a version, from the first build that executes the version and has one. A version that this node does
+     * not have, or does not know yet, gets the schema of its data.
+     */
+    public byte[] schema(int active) {
+        List<StateMachineProvider> able = providers(active);
+        if (able.isEmpty() && active != version) {
+            return schema(version);
+        }
+        return able.stream()
+                .map(StateMachineProvider::schema)
+                .filter(schema -> schema.length > 0)
+                .findFirst()
+                .orElse(new byte[0]);
+    }
+
+    /** The providers that instances can run for a version. */
+    List<StateMachineProvider> providers(int executed) {
+        return ofInstances.stream()
+                .flatMap(List::stream)
+                .map(Build::provider)
+                .filter(provider -> Builds.executes(provider, executed))
+                .toList();
+    }
+
+    /** The version of the data and of each build, as far as they are installed. */
+    List<Integer> versions() {
+        return Stream.concat(
+                        Stream.of(version),
+                        ofInstances.stream().flatMap(List::stream).map(Build::version))
+                .distinct()
+                .filter(each -> !providers(each).isEmpty())
+                .toList();
+    }
+
+    /** How the builds of a version differ from an earlier schema. */
+    List<SchemaChange> changes(byte[] earlierSchema, int later) {
+        return providers(later).stream()
+                .filter(provider -> earlierSchema.length > 0)
+                .flatMap(provider -> provider.changesFrom(earlierSchema).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Chooses an instance's build of another version, given the shadows of that version. */
+    private Build successor(int instance, List<Build> builds) {
+        InstanceProfile own = full.get(instance).profile();
+        Build assigned = builds.get(instance % builds.size());
+        if (!Variants.isFromSource(assigned.provider()) || assigned.profile().hasProgram()) {
+            return assigned;
+        }
+        Build next = Stream.concat(Stream.of(assigned), builds.stream())
+                .filter(build -> build.profile().variant().equals(own.variant()))
+                .findFirst()
+                .orElseGet(() -> sibling(assigned, own.variant()));
+        InstanceProfile profile = next.profile();
+        if (!profile.variant().equals(own.variant()) || !profile.settings().isEmpty()) {
+            return next;
+        }
+        return new Build(
+                new InstanceProfile(
+                        own.variant(),
+                        profile.name(),
+                        own.settings(),
+                        profile.process(),
+                        profile.jar(),
+                        profile.role()),
+                next.provider());
+    }
+
+    /** Returns another variant from a shadow's jar, without settings, or the shadow's build if there is none. */
+    private static Build sibling(Build shadow, String variant) {
+        InstanceProfile profile = shadow.profile();
+        Path jar = profile.jar();
+        try {
+            StateMachineProvider provider =
+                    Variants.find(shadow.provider().application(), variant, jar == null ? "" : jar.toString());
+            if (provider.specificationVersion() == shadow.version()) {
+                return new Build(
+                        new InstanceProfile(variant, profile.name(), Map.of(), profile.process(), jar, profile.role()),
+                        provider);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "version {} has no variant '{}', so that instance will continue as '{}': {}",
+                    shadow.version(),
+                    variant,
+                    profile.variant(),
+                    e.getMessage());
+        }
+        return shadow;
+    }
+
+    private static Build withProcessOf(Build own, Build next) {
+        InstanceProfile configured = own.profile();
+        InstanceProfile profile = next.profile();
+        return new Build(
+                new InstanceProfile(
+                        profile.variant(),
+                        profile.name(),
+                        profile.settings(),
+                        configured.hasProgram() || profile.hasProgram() ? profile.process() : configured.process(),
+                        profile.jar(),
+                        InstanceProfile.Role.FULL),
+                next.provider());
+    }
+}

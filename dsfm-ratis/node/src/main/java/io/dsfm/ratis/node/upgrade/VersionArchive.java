@@ -1,0 +1,206 @@
+package io.dsfm.ratis.node.upgrade;
+
+import com.google.protobuf.ByteString;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.jar.Fingerprint;
+import io.dsfm.ratis.node.snapshot.RefusedSnapshotException;
+import io.dsfm.ratis.proto.HistoryRequest;
+import io.dsfm.ratis.proto.VersionHistory;
+import io.dsfm.ratis.proto.VersionSchema;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import io.dsfm.statemachine.SchemaChange;
+import io.dsfm.statemachine.SchemaChange.Impact;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Remembers the {@link VersionSpans}, and the schema and fingerprint of each version that the node has run. Clients can
+ * then decode old results without a jar, and the node notices if a version's jar changes.
+ *
+ * <p>The file holds a {@link VersionHistory} and its CRC-32C. It is not replicated, and the node also runs without it.
+ *
+ * <p>Threading: any thread.
+ */
+public final class VersionArchive {
+
+    static final String FILE = "versions";
+
+    private static final Logger LOG = LoggerFactory.getLogger(VersionArchive.class);
+
+    /** The fingerprint of a jar that diverged in its first run, and so may not be the one that wrote the log. */
+    private static final long DOUBTFUL = -1;
+
+    private final Path directory;
+    private final InstalledBuilds builds;
+    private final long startSnapshotIndex;
+    private final VersionSpans spans;
+    private final Map<Integer, VersionSchema> installed = new HashMap<>();
+    private final Map<Integer, VersionSchema> recorded = new ConcurrentSkipListMap<>();
+
+    /** The versions whose jars an earlier run has recorded. */
+    private final Set<Integer> pinned;
+
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+    private VersionHistory saved;
+
+    /** Loads the file. {@code snapshotIndex} is that of the newest snapshot, and not positive if there is none. */
+    public VersionArchive(Path directory, InstalledBuilds builds, long snapshotIndex) {
+        this.directory = directory;
+        this.builds = builds;
+        this.startSnapshotIndex = Math.max(0, snapshotIndex);
+        this.saved = read(directory.resolve(FILE));
+        this.spans = new VersionSpans(saved.getSpansList(), builds.version());
+        saved.getSchemasList().forEach(schema -> recorded.put(schema.getVersion(), schema));
+        this.pinned = recorded.values().stream()
+                .filter(schema -> schema.getFingerprint() != DOUBTFUL)
+                .map(VersionSchema::getVersion)
+                .collect(Collectors.toSet());
+        for (int version : builds.versions()) { // now, because a build may overwrite the jars later
+            installed.put(
+                    version,
+                    VersionSchema.newBuilder()
+                            .setVersion(version)
+                            .setSchema(ByteString.copyFrom(builds.schema(version)))
+                            .setFingerprint(Fingerprint.of(builds.providers(version)))
+                            .build());
+        }
+    }
+
+    private static VersionHistory read(Path file) {
+        try {
+            byte[] bytes = Files.readAllBytes(file);
+            int length = bytes.length - Integer.BYTES;
+            if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != crc(bytes, length)) {
+                throw new IOException("checksum mismatch");
+            }
+            return VersionHistory.parser().parseFrom(bytes, 0, length);
+        } catch (NoSuchFileException e) {
+            return VersionHistory.getDefaultInstance();
+        } catch (IOException e) {
+            LOG.warn(
+                    "ignoring the version history, so this node lacks the earlier schemas: file={}, {}",
+                    file,
+                    e.toString());
+            return VersionHistory.getDefaultInstance();
+        }
+    }
+
+    private static int crc(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+
+    public VersionSpans spans() {
+        return spans;
+    }
+
+    /** Returns why a changed jar would misread the log, or null. A snapshot's own version is checked by its restore. */
+    public @Nullable String checkJars() {
+        for (int version : spans.after(startSnapshotIndex)) {
+            if (!hasChanged(version)) {
+                continue;
+            }
+            LOG.info("the jar of version {} has changed since this node wrote its data", version);
+            List<SchemaChange> changes =
+                    builds.changes(recorded.get(version).getSchema().toByteArray(), version);
+            List<String> conflicts = descriptions(changes, Impact.INCOMPATIBLE);
+            if (!conflicts.isEmpty() && (startSnapshotIndex == 0 || version != builds.version())) {
+                return "the log is intact, but the jar of version " + version
+                        + " has changed incompatibly since the log was written: "
+                        + String.join("; ", conflicts) + ". " + RefusedSnapshotException.ADVICE;
+            }
+            descriptions(changes, Impact.BREAKING)
+                    .forEach(
+                            change -> LOG.warn("the changed jar of version {} may break clients: {}", version, change));
+        }
+        return null;
+    }
+
+    static List<String> descriptions(List<SchemaChange> changes, Impact impact) {
+        return changes.stream()
+                .filter(change -> change.impact() == impact)
+                .map(SchemaChange::description)
+                .toList();
+    }
+
+    private boolean hasChanged(int version) {
+        return pinned.contains(version)
+                && installed.containsKey(version)
+                && !recorded.get(version).equals(installed.get(version));
+    }
+
+    /** Returns a likely cause for outputs that differ from the logged ones, or an empty string. */
+    public String changedJar() {
+        return spans.executed().stream()
+                .filter(this::hasChanged)
+                .findFirst()
+                .map(version -> "the jar of version " + version + " has changed since this node wrote its data. "
+                        + RefusedSnapshotException.ADVICE)
+                .orElse("");
+    }
+
+    VersionHistory answer(HistoryRequest request, int active) {
+        VersionHistory.Builder history = spans.describe().setActiveVersion(active);
+        if (request.hasSchemaOf()) {
+            int version = request.getSchemaOf() == 0 ? active : request.getSchemaOf();
+            VersionSchema schema = schemaOf(version, active);
+            if (schema != null) {
+                history.addSchemas(schema.toBuilder().clearFingerprint());
+            }
+        }
+        return history.build();
+    }
+
+    public @Nullable VersionSchema schemaOf(int version, int active) {
+        // A shadow's jar may have been rebuilt since its version last ran.
+        boolean isInUse = version == active || spans.executed().contains(version);
+        return (isInUse && installed.containsKey(version) ? installed : recorded).get(version);
+    }
+
+    /** Writes the file if anything is new. A changed jar is recorded only once there is a newer snapshot. */
+    synchronized void save(long snapshotIndex, boolean hasDiverged) {
+        for (int version : spans.executed()) {
+            VersionSchema build = installed.get(version);
+            if (build != null && (!pinned.contains(version) || (!hasDiverged && snapshotIndex > startSnapshotIndex))) {
+                recorded.put(
+                        version,
+                        hasDiverged ? build.toBuilder().setFingerprint(DOUBTFUL).build() : build);
+            }
+        }
+        VersionHistory history = spans.describe()
+                .clearThroughIndex()
+                .addAllSchemas(recorded.values())
+                .build();
+        if (history.equals(saved)) {
+            return;
+        }
+        byte[] body = history.toByteArray();
+        try {
+            DurableFile.write(
+                    directory,
+                    FILE,
+                    ByteBuffer.allocate(body.length + Integer.BYTES)
+                            .put(body)
+                            .putInt(crc(body, body.length))
+                            .array());
+            saved = history;
+        } catch (IOException e) {
+            warning.log(LOG, Level.WARN, FILE, "could not record the version history: " + e);
+        }
+    }
+}

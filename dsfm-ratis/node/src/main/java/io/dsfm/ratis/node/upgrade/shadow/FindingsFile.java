@@ -1,0 +1,157 @@
+package io.dsfm.ratis.node.upgrade.shadow;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.StringValue;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.jar.ApplicationClassPath;
+import io.dsfm.ratis.jar.Variants;
+import io.dsfm.ratis.proto.VersionComparison;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.CodeSource;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Persists a shadow's findings, so that a node restart does not hide a difference. They remain valid until the shadow's
+ * classes or settings change.
+ *
+ * <p>Threading: one thread.
+ */
+final class FindingsFile {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FindingsFile.class);
+
+    private final Path directory;
+    private final String name;
+    private final String fingerprint;
+
+    /**
+     * Fingerprints the shadow's build.
+     *
+     * @param directory the node's data directory
+     * @param provider locates the classes if the profile names no jar
+     */
+    FindingsFile(Path directory, InstanceProfile profile, StateMachineProvider provider) throws IOException {
+        this.directory = directory;
+        String settings = new TreeMap<>(profile.settings()).toString();
+        this.name = "candidate-" + profile.label().replaceAll("[^A-Za-z0-9._-]", "_") + "-"
+                + Integer.toHexString(settings.hashCode());
+        Path jar = profile.jar();
+        ProcessOptions process = profile.process();
+        List<String> program = process == null ? List.of() : process.command();
+        MessageDigest digest = sha256();
+        if (jar != null) {
+            add(digest, jar);
+        } else if (Variants.isFromSource(provider)) {
+            for (Path entry : ApplicationClassPath.ofProcess().entries()) {
+                add(digest, entry);
+            }
+        } else {
+            addOrigin(digest, provider);
+        }
+        for (String part : program) {
+            digest.update(part.getBytes(UTF_8));
+            if (Files.isRegularFile(Path.of(part))) { // skip directories, which may hold the program's data
+                add(digest, Path.of(part));
+            }
+        }
+        this.fingerprint = HexFormat.of().formatHex(digest.digest()) + " " + settings;
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    private static void addOrigin(MessageDigest digest, StateMachineProvider provider) throws IOException {
+        CodeSource source = Variants.classOf(provider).getProtectionDomain().getCodeSource();
+        if (source == null) {
+            return; // loaded by the bootstrap class loader
+        }
+        try {
+            add(digest, Path.of(source.getLocation().toURI()));
+        } catch (URISyntaxException e) {
+            throw new IOException("invalid class location: " + source.getLocation(), e);
+        }
+    }
+
+    /** Hashes a file or directory tree, and the jars on a jar's manifest class path. Ignores a missing path. */
+    private static void add(MessageDigest digest, Path classes) throws IOException {
+        if (!Files.exists(classes)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(classes)) {
+            List<Path> all = files.filter(Files::isRegularFile).sorted().toList();
+            for (Path file : all) {
+                digest.update(classes.relativize(file).toString().getBytes(UTF_8));
+                digest.update(Files.readAllBytes(file));
+            }
+        }
+        if (classes.toString().endsWith(".jar")) {
+            for (Path library : libraries(classes)) {
+                digest.update(Files.readAllBytes(library));
+            }
+        }
+    }
+
+    private static List<Path> libraries(Path jar) throws IOException {
+        try (JarFile file = new JarFile(jar.toFile())) {
+            Manifest manifest = file.getManifest();
+            String named =
+                    manifest == null ? null : manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+            return named == null
+                    ? List.of()
+                    : Stream.of(named.trim().split("\\s+"))
+                            .map(jar::resolveSibling)
+                            .filter(Files::isRegularFile)
+                            .toList();
+        }
+    }
+
+    /** Returns the saved findings of this build against that version, or an empty comparison. */
+    VersionComparison read(int earlierVersion) throws IOException {
+        try (InputStream in = Files.newInputStream(directory.resolve(name))) {
+            boolean isSameBuild = StringValue.of(fingerprint).equals(StringValue.parseDelimitedFrom(in));
+            VersionComparison found = VersionComparison.parseFrom(in);
+            if (isSameBuild && found.getEarlierVersion() == earlierVersion) {
+                return found;
+            }
+        } catch (NoSuchFileException e) {
+            LOG.debug("no saved shadow findings: file={}", name);
+        } catch (InvalidProtocolBufferException e) {
+            LOG.warn("the shadow's saved findings are damaged, starting over: file={}", directory.resolve(name));
+        }
+        return VersionComparison.getDefaultInstance();
+    }
+
+    /** Replaces the file atomically and durably. */
+    void write(VersionComparison found) throws IOException {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        StringValue.of(fingerprint).writeDelimitedTo(content);
+        found.writeTo(content);
+        DurableFile.write(directory, name, content.toByteArray());
+    }
+}

@@ -1,0 +1,128 @@
+package io.dsfm.ratis.node.upgrade.shadow;
+
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.node.remote.RemoteMachines;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the successive state machines of one build for a shadow. They run either in a host process or in the node,
+ * where each has its own thread and, if it comes from a jar, its own class loader.
+ *
+ * <p>Threading: one thread creates and uses the machines; any thread may close the factory or ask about the process.
+ */
+final class MachineFactory {
+
+    private final InstanceProfile profile;
+    private final StateMachineProvider provider;
+    private final Duration timeout;
+    private final @Nullable RemoteMachines processes;
+    private volatile @Nullable ThreadedMachine threaded;
+    private volatile boolean isClosed;
+
+    /**
+     * Starts the host process, if the profile has one, without waiting for it.
+     *
+     * @param provider the build's provider, for its names and version
+     * @param timeout the time limit for one input
+     * @throws IOException if the program cannot be started
+     */
+    MachineFactory(InstanceProfile profile, StateMachineProvider provider, int outputBytesMax, Duration timeout)
+            throws IOException {
+        this.profile = profile;
+        this.provider = provider;
+        this.timeout = timeout;
+        ProcessOptions process = profile.process();
+        this.processes =
+                process == null ? null : new RemoteMachines(profile, process, provider, outputBytesMax, timeout);
+    }
+
+    /**
+     * Returns a state machine in its initial state, and invalidates the previous one.
+     *
+     * @throws MachineLostException if no further machine can be created
+     */
+    StateMachine create() {
+        if (processes != null) {
+            return processes.create();
+        }
+        ThreadedMachine before = threaded;
+        if (before != null) {
+            before.close();
+            if (before.isHanging()) {
+                throw new MachineLostException("the state machine hangs and occupies a core until the node restarts;"
+                        + " run it out of process");
+            }
+        }
+        if (isClosed) {
+            throw new MachineLostException("the node is shutting down");
+        }
+        ThreadedMachine next = new ThreadedMachine(profile.label(), timeout);
+        threaded = next;
+        StateMachineProvider reloaded = reload();
+        next.begin(() -> reloaded.create(profile.settings()));
+        return next;
+    }
+
+    /** Reloads the jar, so that static state from the previous machine cannot affect the next one. */
+    private StateMachineProvider reload() {
+        Path jar = profile.jar();
+        try {
+            return jar == null ? provider : VariantJar.open(jar, provider.application(), provider.variant());
+        } catch (IOException e) {
+            throw new MachineLostException("cannot reload the jar: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the host's heap usage in percent. Only for the thread that uses the machines. */
+    int heapPercent() {
+        return processes == null ? 0 : processes.heapPercent();
+    }
+
+    /** Returns the pid of the host process, or 0 if there is none. */
+    long processId() {
+        return processes == null ? 0 : processes.processId();
+    }
+
+    /** Returns the host's CPU time in milliseconds. */
+    long cpuMillis() {
+        long pid = processId();
+        return pid == 0
+                ? 0
+                : ProcessHandle.of(pid)
+                        .flatMap(process -> process.info().totalCpuDuration())
+                        .map(Duration::toMillis)
+                        .orElse(0L);
+    }
+
+    /** Stops the current machine and prevents new ones. */
+    void close() {
+        isClosed = true;
+        if (processes != null) {
+            processes.close();
+        }
+        ThreadedMachine last = threaded;
+        if (last != null) {
+            last.close();
+        }
+    }
+
+    /** Closes the factory and frees the shared memory. Only for the thread that used the machines. */
+    void dispose() {
+        close();
+        if (processes != null) {
+            processes.dispose();
+        }
+        ThreadedMachine last = threaded;
+        if (last != null) {
+            last.awaitClosed();
+        }
+    }
+}

@@ -1,0 +1,427 @@
+package io.dsfm.ratis.node.upgrade.shadow;
+
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.node.instance.Build;
+import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.log.LogPins;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.node.upgrade.version.Findings;
+import io.dsfm.ratis.node.upgrade.version.VersionPair;
+import io.dsfm.ratis.proto.CandidateStatus;
+import io.dsfm.ratis.proto.VersionComparison;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Runs one shadow. It executes the committed log at its own pace on both the group's version and the shadow's version,
+ * and compares their outputs. It pins the log during a restore. If the log it needs was later
+ * purged, it skips to the newest snapshot.
+ *
+ * <p>Threading: a dedicated thread; any thread may stop it and read its findings.
+ *
+ * <p>Failure: never affects the node. Errors are reported in {@link #status} and retried.
+ */
+public final class ShadowAgent {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShadowAgent.class);
+    /** How often an idle shadow checks for new entries. */
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private static final long RETRY_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+    private static final long STOP_MILLIS = 5_000;
+    /** How often findings are saved. Later inputs are compared again after a restart. */
+    private static final long SAVE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** The save interval after a new difference. Short, because a restart from a newer snapshot would miss it. */
+    private static final long SAVE_DIFFERENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** An entry that takes this long is reported as hung. State machine calls have their own, shorter timeout. */
+    private static final long HANGING_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private final NodeConfig config;
+    private final Build next;
+    private final List<Build> installed;
+    private final EntryFeed feed;
+    private final SnapshotStore store;
+    private final CounterexampleSearch search;
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+    private final Thread thread;
+    private volatile boolean isStopped;
+    private volatile boolean isInUse;
+    /** The findings against the group's current version. */
+    private volatile Findings findings;
+
+    private ShadowSetup setup;
+    private volatile @Nullable MachineFactory earlier;
+    private volatile @Nullable MachineFactory later;
+    private volatile @Nullable VersionPair running;
+    private volatile Cursor cursor = new Cursor(0, 0, 0);
+    private volatile String problem = "";
+    /** The commit index at which the shadow last had nothing left to compare; -1 before that. */
+    private volatile long caughtUpIndex = -1;
+    /** When the current entry started executing; 0 between entries. */
+    private volatile long busySinceNanos;
+
+    /** A version change that the shadow has found in the log. It can start over only from a later snapshot. */
+    private int switchedTo;
+
+    private long switchedAfterSnapshot = Long.MIN_VALUE;
+
+    private @Nullable FindingsFile file;
+    private long savedNanos = System.nanoTime();
+    private VersionComparison saved = VersionComparison.getDefaultInstance();
+
+    /** The last compared entry, and the shadow's heap usage at that point. */
+    private record Cursor(long index, long sequence, int heapPercent) {}
+
+    /**
+     * Creates a shadow of {@code next}, which is compared with whichever of the {@code installed} builds the group
+     * runs.
+     */
+    ShadowAgent(NodeConfig config, Build next, List<Build> installed, EntryFeed feed, SnapshotStore store) {
+        this.config = config;
+        this.next = next;
+        this.installed = installed;
+        this.feed = feed;
+        this.store = store;
+        this.setup = setupAgainst(installed.get(0), installed.get(0).version());
+        this.findings = new Findings(setup.versions());
+        this.search = new CounterexampleSearch(next.profile().label());
+        this.thread = Daemons.named("shadow-" + next.profile().label()).newThread(this::run);
+    }
+
+    private ShadowSetup setupAgainst(Build build, int version) {
+        return ShadowSetup.of(
+                next,
+                build,
+                version,
+                config.limits().outputBytes(),
+                config.arbiter().stall());
+    }
+
+    /** Starts the shadow. The log must be readable. */
+    void start() {
+        thread.start();
+        search.start();
+    }
+
+    /** Kills the shadow's processes and waits a bounded time for its thread. */
+    void stop() throws InterruptedException {
+        isStopped = true;
+        search.stop();
+        factories().forEach(MachineFactory::close);
+        LockSupport.unpark(thread);
+        thread.join(STOP_MILLIS);
+    }
+
+    private List<MachineFactory> factories() {
+        return Stream.of(earlier, later).filter(Objects::nonNull).toList();
+    }
+
+    private void run() {
+        long backoffNanos = RETRY_NANOS_MIN;
+        resume();
+        while (!isStopped) {
+            long before = cursor.sequence();
+            try {
+                if (chooseBaseline()) {
+                    compare();
+                }
+            } catch (VersionException e) {
+                LOG.info(
+                        "the group switched versions, restarting the shadow: shadow={}, version={}",
+                        next.profile().label(),
+                        e.version());
+                switchedTo = e.version();
+                switchedAfterSnapshot = store.latestIndex();
+            } catch (IOException
+                    | RuntimeException
+                    | Error e) { // catch whatever the shadow throws, since an uncaught exception stops the node
+                if (!isStopped) {
+                    problem = "restarting the comparison: " + e.getMessage();
+                    warning.log(
+                            LOG,
+                            Level.WARN,
+                            "restart",
+                            "shadow=" + next.profile().label() + ", " + problem);
+                }
+            } finally {
+                busySinceNanos = 0;
+                dispose();
+                save();
+            }
+            backoffNanos = cursor.sequence() > before ? RETRY_NANOS_MIN : Math.min(2 * backoffNanos, RETRY_NANOS_MAX);
+            pause(backoffNanos);
+        }
+    }
+
+    /** Loads the findings saved before the node restarted. */
+    private void resume() {
+        try {
+            FindingsFile stored = new FindingsFile(config.dataDirectory(), next.profile(), next.provider());
+            VersionComparison before = stored.read(setup.versions().earlierVersion());
+            findings.resume(before);
+            cursor = new Cursor(0, Math.max(cursor.sequence(), before.getLastSequence()), 0);
+            file = stored;
+        } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                    "cannot load the shadow's saved findings: shadow={}",
+                    next.profile().label(),
+                    e);
+        }
+    }
+
+    private void save() {
+        savedNanos = System.nanoTime();
+        VersionComparison found = findings.report();
+        FindingsFile kept = file;
+        if (kept == null || found.getLastSequence() == 0 || found.equals(saved)) {
+            return;
+        }
+        saved = found;
+        try {
+            kept.write(found);
+        } catch (IOException e) {
+            warning.log(LOG, Level.WARN, "not saved", "cannot save the shadow's findings: " + e);
+        }
+    }
+
+    /**
+     * Selects the baseline from the group's version at the starting point, and returns whether a comparison is
+     * possible.
+     */
+    private boolean chooseBaseline() throws IOException {
+        SnapshotName newest = store.newestThrough(feed.committed().index());
+        int version = newest == null ? store.identity().specificationVersion() : SnapshotFile.versionOf(newest.file());
+        boolean isOutdated = version != switchedTo && store.latestIndex() == switchedAfterSnapshot;
+        isInUse = (isOutdated ? switchedTo : version) == next.version() && !isRetest();
+        if (isOutdated) {
+            problem = isInUse ? "" : "waiting for a snapshot of version " + switchedTo + ", which the group runs";
+            return false;
+        }
+        Build build = installed.stream()
+                .filter(each -> Builds.executes(each.provider(), version))
+                .findFirst()
+                .orElse(null);
+        if (build == null || isInUse) {
+            problem = isInUse ? "" : "the node does not have version " + version + ", which the group runs";
+            return false;
+        }
+        if (version != setup.versions().earlierVersion()) {
+            setup = setupAgainst(build, version);
+            findings = new Findings(setup.versions());
+            resume();
+        }
+        if (!setup.versions().isReadable()) {
+            problem = "the shadow cannot read the state of version " + version + ", which the group runs";
+            return false;
+        }
+        return true;
+    }
+
+    /** Whether the shadow is another build of the version that the node's instances implement. */
+    private boolean isRetest() {
+        Build own = installed.get(0);
+        boolean isSameBuild = own.profile().variant().equals(next.profile().variant())
+                && Objects.equals(own.profile().jar(), next.profile().jar())
+                && own.profile().settings().equals(next.profile().settings());
+        boolean isUpgrade = next.provider().minSpecificationVersion() < next.version();
+        return own.version() == next.version() && !(isSameBuild && isUpgrade);
+    }
+
+    private void dispose() {
+        List<MachineFactory> used = factories();
+        running = null;
+        earlier = null;
+        later = null;
+        used.forEach(MachineFactory::dispose);
+    }
+
+    private void pause(long nanos) {
+        long endNanos = System.nanoTime() + nanos;
+        for (long left = nanos; left > 0 && !isStopped; left = endNanos - System.nanoTime()) {
+            LockSupport.parkNanos(this, left);
+        }
+    }
+
+    /** Compares entries until the shadow is stopped or something fails. */
+    private void compare() throws IOException {
+        MachineFactory ofGroup = setup.earlierMachines();
+        earlier = ofGroup;
+        MachineFactory own = setup.laterMachines();
+        later = own;
+        if (isStopped) {
+            return; // stop() may have run before the factories were published
+        }
+        VersionPair pair = new VersionPair(
+                setup.versions(),
+                ofGroup.create(),
+                own::create,
+                setup.outputBytesMax(),
+                findings,
+                (kind, recording) -> search.offer(setup, findings, kind, recording),
+                System::nanoTime);
+        running = pair;
+        while (!isStopped) {
+            try (LogPins.Pin pin = feed.pins().pin()) {
+                long startNanos = System.nanoTime();
+                restore(pair);
+                compareRetained(pair, pin, startNanos);
+            }
+        }
+    }
+
+    /**
+     * Compares entries until the shadow is stopped, or the log that it needs is purged. The pin stays for as long again
+     * as both versions took to restore, so that even a shadow that keeps falling behind compares half of the time.
+     */
+    private void compareRetained(VersionPair pair, LogPins.Pin pin, long startNanos) throws IOException {
+        long restoreNanos = Long.MAX_VALUE;
+        while (!isStopped) {
+            long index = pair.replica().lastIndex();
+            pin.moveTo(index);
+            long committed = feed.committed().index();
+            InputBatch batch;
+            try {
+                batch = index < committed ? feed.read(index, committed) : null;
+            } catch (IOException e) {
+                if (store.latestIndex() > index) {
+                    return;
+                }
+                throw e;
+            }
+            if (batch == null) {
+                caughtUpIndex = committed;
+                if (pair.isComparing()) {
+                    pin.close();
+                }
+                LockSupport.parkNanos(this, POLL_NANOS);
+            } else {
+                compare(pair, batch);
+                long elapsedNanos = System.nanoTime() - startNanos;
+                restoreNanos = pair.isComparing() ? Math.min(restoreNanos, elapsedNanos) : restoreNanos;
+                if (elapsedNanos / 2 > restoreNanos) {
+                    pin.close();
+                }
+            }
+        }
+    }
+
+    private void compare(VersionPair pair, InputBatch batch) throws IOException {
+        busySinceNanos = System.nanoTime();
+        CheckpointMismatch mismatch = pair.execute(batch);
+        busySinceNanos = 0;
+        MachineFactory own = later;
+        cursor = new Cursor(batch.index(), pair.replica().sequence(), own == null ? 0 : own.heapPercent());
+        problem = "";
+        if (mismatch != null) {
+            throw new IOException(
+                    "the baseline's outputs differ from the group's released results: sequence=" + mismatch.sequence());
+        }
+        long sinceSaved = System.nanoTime() - savedNanos;
+        if (sinceSaved > SAVE_NANOS
+                || sinceSaved > SAVE_DIFFERENCE_NANOS && findings.unintended() > saved.getUnintended()) {
+            save();
+        }
+    }
+
+    private void restore(VersionPair pair) throws IOException {
+        SnapshotName newest = store.newestThrough(feed.committed().index());
+        if (newest != null) {
+            SnapshotFile.read(newest.file(), store.identity(), pair.replica()::restoreSnapshot);
+        }
+        long comparedThrough = cursor.sequence();
+        findings.onSkipped(Math.max(0, comparedThrough == 0 ? 0 : pair.replica().sequence() - comparedThrough));
+        pair.onRestored(comparedThrough);
+    }
+
+    public InstanceProfile profile() {
+        return next.profile();
+    }
+
+    /** Whether the group now runs the shadow's version, so that there is nothing left to compare. */
+    public boolean isInUse() {
+        return isInUse;
+    }
+
+    /** Whether the shadow has compared nothing yet, but is still working through the log up to {@code index}. */
+    public boolean isAboutToCompare(long index) {
+        VersionComparison found = differences();
+        return !isStopped
+                && !isInUse
+                && caughtUpIndex < index
+                && found.getCompared() == 0
+                && found.getTrouble().isEmpty();
+    }
+
+    public StateMachineProvider provider() {
+        return next.provider();
+    }
+
+    /** Returns the index of the last executed entry. */
+    public long index() {
+        return cursor.index();
+    }
+
+    /** Returns the sequence of the last executed input. */
+    public long sequence() {
+        return cursor.sequence();
+    }
+
+    /** Returns the pid of the shadow's host process, or 0 if there is none. */
+    public long processId() {
+        MachineFactory machines = later;
+        return machines == null ? 0 : machines.processId();
+    }
+
+    /** Returns the shadow's counters. */
+    public CandidateStatus status() {
+        VersionComparison found = findings.report();
+        return CandidateStatus.newBuilder()
+                .setCompared(found.getCompared())
+                .setLeftOut(found.getLeftOut())
+                .setUnintended(found.getUnintended())
+                .setIntended(found.getIntended())
+                .setProcessorMillis(factories().stream()
+                        .mapToLong(MachineFactory::cpuMillis)
+                        .sum())
+                .setHeapPercent(cursor.heapPercent())
+                .setTrouble(problem(found))
+                .build();
+    }
+
+    /** Returns the shadow's full findings. */
+    public VersionComparison differences() {
+        VersionComparison found = findings.report();
+        return found.toBuilder().setTrouble(problem(found)).build();
+    }
+
+    private String problem(VersionComparison found) {
+        long since = busySinceNanos;
+        if (since != 0 && System.nanoTime() - since > HANGING_NANOS) {
+            VersionPair pair = running;
+            return pair != null && pair.isRestoring()
+                    ? "still restoring the state after " + TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - since)
+                            + " minutes"
+                    : "stuck on one input: the text format or 'intentOf' may be hanging";
+        }
+        return problem.isEmpty() ? found.getTrouble() : problem;
+    }
+}

@@ -1,0 +1,91 @@
+package io.dsfm.ratis.node.upgrade.shadow;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.instance.Build;
+import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.proto.CandidateStatus;
+import io.dsfm.ratis.proto.Differences;
+import io.dsfm.ratis.proto.InstanceStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A node's shadows.
+ *
+ * <p>Threading: one thread starts and stops them; any thread may query them.
+ */
+public final class Shadows {
+
+    /** No shadows, or none started yet. */
+    public static final Shadows NONE = new Shadows(List.of());
+
+    private static final String COMPARED = "compared";
+    private static final String IN_TROUBLE = "in trouble";
+    /** The group has switched to the shadow's version, which the regular instances now run. */
+    private static final String IN_USE = "in use";
+
+    private final List<ShadowAgent> agents;
+
+    private Shadows(List<ShadowAgent> agents) {
+        this.agents = List.copyOf(agents);
+    }
+
+    /**
+     * Starts the shadows. The log must be readable.
+     *
+     * @param shadows the builds to run as shadows
+     * @param installed the builds of the node's first instance, one per version, which serve as baselines
+     */
+    public static Shadows start(
+            NodeConfig config, List<Build> shadows, List<Build> installed, EntryFeed feed, SnapshotStore store) {
+        List<ShadowAgent> agents = shadows.stream()
+                .map(next -> new ShadowAgent(config, next, installed, feed, store))
+                .toList();
+        agents.forEach(ShadowAgent::start);
+        return new Shadows(agents);
+    }
+
+    public List<ShadowAgent> agents() {
+        return agents;
+    }
+
+    public void stop() throws InterruptedException {
+        for (ShadowAgent agent : agents) {
+            agent.stop();
+        }
+    }
+
+    /**
+     * Returns the status of each shadow.
+     *
+     * @param firstOrdinal the ordinal of the first shadow, which follows the node's instances
+     * @param reachedSequence the last input that the node has executed
+     */
+    public List<InstanceStatus> status(int firstOrdinal, long reachedSequence) {
+        List<InstanceStatus> all = new ArrayList<>();
+        for (ShadowAgent agent : agents) {
+            CandidateStatus status = agent.status();
+            all.add(InstanceStatus.newBuilder()
+                    .setOrdinal(firstOrdinal + all.size())
+                    .setVariant(agent.profile().variant())
+                    .setName(agent.profile().label())
+                    .setSpecificationVersion(agent.provider().specificationVersion())
+                    .setProcessId(agent.processId())
+                    .setState(agent.isInUse() ? IN_USE : status.getTrouble().isEmpty() ? COMPARED : IN_TROUBLE)
+                    .setAppliedIndex(agent.index())
+                    .setSequence(agent.sequence())
+                    .setBehindInputs(Math.max(0, reachedSequence - agent.sequence()))
+                    .setCandidate(status)
+                    .build());
+        }
+        return all;
+    }
+
+    /** Returns the findings of all shadows, without a correlation id. */
+    public Differences differences(String node) {
+        Differences.Builder differences = Differences.newBuilder().setNode(node);
+        agents.forEach(agent -> differences.addComparisons(agent.differences()));
+        return differences.build();
+    }
+}

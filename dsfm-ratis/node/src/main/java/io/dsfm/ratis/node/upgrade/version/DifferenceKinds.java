@@ -1,0 +1,68 @@
+package io.dsfm.ratis.node.upgrade.version;
+
+import io.dsfm.statemachine.TextFormat;
+import io.dsfm.statemachine.VersionDifference.Event;
+import io.dsfm.statemachine.VersionDifference.Given;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Describes how two outputs differ, so that similar differences can be grouped by name. */
+final class DifferenceKinds {
+
+    private DifferenceKinds() {}
+
+    /** Maps each event type that differs to a prefix that says how: "no ", "other " or "new ". */
+    static Map<String, String> events(Given earlier, Given later, TextFormat format) {
+        Map<Integer, List<byte[]>> before = byType(earlier);
+        Map<Integer, List<byte[]>> after = byType(later);
+        Map<String, String> found = new LinkedHashMap<>();
+        before.forEach((type, events) -> {
+            List<byte[]> others = after.getOrDefault(type, List.of());
+            if (!areSame(events, others)) {
+                found.put(name(type, format), others.isEmpty() ? "no " : "other ");
+            }
+        });
+        after.forEach((type, events) -> {
+            if (!before.containsKey(type)) {
+                found.put(name(type, format), "new ");
+            }
+        });
+        return found;
+    }
+
+    /** Returns a short description, such as {@code reply, new fee}. */
+    static String describe(Given earlier, Given later, TextFormat format) {
+        List<String> parts = new ArrayList<>();
+        if (!Arrays.equals(earlier.reply(), later.reply())) {
+            parts.add("reply");
+        }
+        events(earlier, later, format).forEach((type, change) -> parts.add(change + type));
+        if (!earlier.timers().equals(later.timers())) {
+            parts.add("timers");
+        }
+        return parts.isEmpty() ? "order of events" : String.join(", ", parts);
+    }
+
+    static String name(int type, TextFormat format) {
+        return OutputText.line(() -> format.formatEventType(type));
+    }
+
+    private static Map<Integer, List<byte[]>> byType(Given given) {
+        Map<Integer, List<byte[]>> byType = new LinkedHashMap<>();
+        for (Event event : given.events()) {
+            byType.computeIfAbsent(event.type(), type -> new ArrayList<>()).add(event.bytes());
+        }
+        return byType;
+    }
+
+    private static boolean areSame(List<byte[]> some, List<byte[]> others) {
+        boolean isSame = some.size() == others.size();
+        for (int i = 0; isSame && i < some.size(); i++) {
+            isSame = Arrays.equals(some.get(i), others.get(i));
+        }
+        return isSame;
+    }
+}

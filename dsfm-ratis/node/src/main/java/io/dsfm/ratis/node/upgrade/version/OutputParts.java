@@ -1,0 +1,43 @@
+package io.dsfm.ratis.node.upgrade.version;
+
+import io.dsfm.ratis.core.OutputReader;
+import io.dsfm.statemachine.VersionDifference.Event;
+import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Decodes an output into its reply, events and timer changes. */
+final class OutputParts {
+
+    private OutputParts() {}
+
+    static Given read(byte[] output) {
+        OutputReader reader = new OutputReader(output);
+        byte[] reply = bytes(reader.reply());
+        List<Event> events = new ArrayList<>(reader.eventCount());
+        for (int i = 0; i < reader.eventCount(); i++) {
+            reader.nextEvent((type, payload) -> events.add(new Event(type, bytes(payload))));
+        }
+        List<TimerChange> timers = new ArrayList<>();
+        reader.timers(new OutputReader.TimerReader() {
+            @Override
+            public void onSchedule(long timerId, long deadlineNanos) {
+                timers.add(new TimerChange(timerId, true, deadlineNanos));
+            }
+
+            @Override
+            public void onCancel(long timerId) {
+                timers.add(new TimerChange(timerId, false, 0));
+            }
+        });
+        return new Given(reply, events, timers);
+    }
+
+    static byte[] bytes(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.duplicate().get(bytes);
+        return bytes;
+    }
+}

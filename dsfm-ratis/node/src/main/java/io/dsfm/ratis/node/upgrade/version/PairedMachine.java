@@ -1,0 +1,142 @@
+package io.dsfm.ratis.node.upgrade.version;
+
+import io.dsfm.ratis.core.Output;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delegates to a first state machine and mirrors every input to a second one. The second machine's outputs and
+ * exceptions are visible only through {@link #last}.
+ *
+ * <p>Threading: one thread.
+ */
+final class PairedMachine implements StateMachine {
+
+    private final StateMachine first;
+    private final int secondVersion;
+    private final int outputBytesMax;
+    /** Replaced together with the second machine, since an abandoned machine may still write to it. */
+    private Output output;
+
+    private @Nullable StateMachine second;
+    private @Nullable Execution last;
+
+    /**
+     * The second machine's execution of an input.
+     *
+     * @param input the payload; null for a timer
+     * @param output the encoded output; null if the machine threw
+     * @param thrown the exception, or the cause of a fallback output; otherwise null
+     */
+    record Execution(
+            @Nullable ByteBuffer input,
+            byte @Nullable [] output,
+            @Nullable Throwable thrown) {}
+
+    PairedMachine(StateMachine first, int secondVersion, int outputBytesMax) {
+        this.secondVersion = secondVersion;
+        this.first = first;
+        this.outputBytesMax = outputBytesMax;
+        this.output = new Output(outputBytesMax, Output.Timers.IGNORED);
+    }
+
+    /** Returns the machine whose outputs are authoritative. */
+    StateMachine first() {
+        return first;
+    }
+
+    /** Sets the machine to mirror inputs to, or null for none. */
+    void second(@Nullable StateMachine machine) {
+        second = machine;
+        output = new Output(outputBytesMax, Output.Timers.IGNORED);
+        last = null;
+    }
+
+    @Nullable
+    StateMachine second() {
+        return second;
+    }
+
+    /** Returns the second machine's execution of the last input, or null if it did not execute it. */
+    @Nullable
+    Execution last() {
+        return last;
+    }
+
+    @Override
+    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+        ByteBuffer copy = input.slice();
+        first.execute(context, input, outputs);
+        last = mirror(copy, true, (machine, buffer) -> machine.execute(forSecond(context), copy.slice(), buffer));
+    }
+
+    @Override
+    public void onTimer(InputContext context, long timerId, Outputs outputs) {
+        first.onTimer(context, timerId, outputs);
+        last = mirror(null, false, (machine, buffer) -> machine.onTimer(forSecond(context), timerId, buffer));
+    }
+
+    private InputContext forSecond(InputContext context) {
+        return new SecondContext(
+                context.index(),
+                context.sequence(),
+                context.timestampNanos(),
+                context.clientId(),
+                context.isReplay(),
+                secondVersion);
+    }
+
+    private record SecondContext(
+            long index, long sequence, long timestampNanos, long clientId, boolean isReplay, int activeVersion)
+            implements InputContext {}
+
+    private interface Call {
+        void on(StateMachine machine, Output buffer);
+    }
+
+    private @Nullable Execution mirror(@Nullable ByteBuffer input, boolean isReplyDue, Call call) {
+        StateMachine machine = second;
+        if (machine == null) {
+            return null;
+        }
+        Output buffer = output;
+        buffer.begin(isReplyDue);
+        try {
+            call.on(machine, buffer);
+            return new Execution(input, buffer.end(), buffer.failure());
+        } catch (Throwable e) {
+            return new Execution(input, null, e);
+        }
+    }
+
+    @Override
+    public byte[] query(ByteBuffer query) {
+        return first.query(query);
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+        first.writeSnapshot(out);
+    }
+
+    @Override
+    public void restoreSnapshot(InputStream in) throws IOException {
+        first.restoreSnapshot(in);
+    }
+
+    @Override
+    public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
+        first.restoreSnapshot(specificationVersion, in);
+    }
+
+    @Override
+    public long digest() {
+        return first.digest();
+    }
+}

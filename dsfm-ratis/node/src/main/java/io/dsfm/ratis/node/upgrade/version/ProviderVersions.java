@@ -1,0 +1,105 @@
+package io.dsfm.ratis.node.upgrade.version;
+
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.Versions;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The application versions that a set of builds can execute, for one replica at a time.
+ *
+ * <p>Threading: the replica's thread.
+ */
+public final class ProviderVersions implements Versions {
+
+    private final List<StateMachineProvider> builds;
+    private final Function<StateMachineProvider, StateMachine> machines;
+    /** The build that last ran each version. */
+    private final Map<Integer, StateMachineProvider> ran = new HashMap<>();
+
+    private int current;
+
+    /** Runs the builds in this process. Uses the first one that executes a version. */
+    public ProviderVersions(List<StateMachineProvider> builds) {
+        this(builds, StateMachineProvider::create);
+    }
+
+    /** Creates the builds' state machines with {@code machines}. */
+    public ProviderVersions(List<StateMachineProvider> builds, Function<StateMachineProvider, StateMachine> machines) {
+        this.builds = List.copyOf(builds);
+        this.machines = machines;
+    }
+
+    /**
+     * Creates a replica in the initial state of a version.
+     *
+     * @throws VersionException if no build executes it
+     */
+    public Replica replica(int version, int outputBytesMax) {
+        Replica replica = new Replica(create(version), version, this, outputBytesMax);
+        current = version;
+        return replica;
+    }
+
+    @Override
+    public StateMachine create(int version) {
+        StateMachineProvider build = builds.stream()
+                .filter(each -> Builds.executes(each, version))
+                .findFirst()
+                .orElseThrow(() -> new VersionException(version));
+        return create(build, version);
+    }
+
+    private StateMachine create(StateMachineProvider build, int version) {
+        ran.put(version, build);
+        return Builds.at(version, build, machines.apply(build));
+    }
+
+    @Override
+    public boolean canSwitchInPlace(int from, int to) {
+        return Builds.switchesInPlace(ran.get(from), from, to);
+    }
+
+    @Override
+    public StateMachine convert(StateMachine present, int from, int to) throws IOException {
+        StateMachineProvider build = Builds.successor(builds, Function.identity(), from, to);
+        if (build == null) {
+            throw new VersionException(to);
+        }
+        Builds.requireContinues(build, from, to);
+        StateMachine next = create(build, to);
+        try {
+            Handover.run(present, from, build, next, to);
+        } catch (IOException e) {
+            Machines.close(next);
+            if (e instanceof StateTransfer.SourceException) {
+                throw new UncheckedIOException(e); // not the new version's fault
+            }
+            throw e;
+        }
+        return next;
+    }
+
+    @Override
+    public void close(StateMachine machine) {
+        Machines.close(machine);
+    }
+
+    @Override
+    public void onSwitchedInPlace(int version) {
+        ran.put(version, ran.get(current));
+        current = version;
+    }
+
+    @Override
+    public void onUsed(int version) {
+        current = version;
+    }
+}
