@@ -35,7 +35,7 @@ public interface ElectionControl {
      *
      * @throws IOException if the new term cannot be stored; the node becomes a follower anyway
      */
-    void abandonElection(List<String> members) throws IOException;
+    void abandonElection() throws IOException;
 
     /**
      * Durably advances this node to {@code term} with a vote for itself, so that it cannot vote for another node in

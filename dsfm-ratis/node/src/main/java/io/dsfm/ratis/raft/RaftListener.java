@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public interface RaftListener {
 
     /**
-     * The replica is about to open its log, on the thread that starts it.
+     * The replica is about to open its log, while the thread that starts it waits.
      *
      * @return the last entry of the snapshot after which the log continues, or null
      */
@@ -60,7 +60,7 @@ public interface RaftListener {
     /** Answers a {@link Raft#query}, after all commits that preceded it were reported. Any thread; must not block. */
     CompletableFuture<byte[]> onQuery(byte[] query);
 
-    /** The known leader has changed, possibly to none, or to this node before it is ready. Under the replica's lock. */
+    /** A new leader is known, which may be this node before it is ready. Under the replica's lock. */
     void onLeaderChanged(long term, @Nullable String leader, boolean isSelf);
 
     /** This node has applied an entry of its own term, and {@code leads} unless deposed since. On the apply thread. */

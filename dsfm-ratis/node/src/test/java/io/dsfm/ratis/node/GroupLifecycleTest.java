@@ -118,7 +118,7 @@ final class GroupLifecycleTest {
                     () -> logs.stream().allMatch(log -> log.lastEntry().term() > 0));
             logs.forEach(log -> log.elections().setEnabled(false));
             for (RatisReplica log : logs) {
-                log.elections().abandonElection(voters);
+                log.elections().abandonElection();
             }
 
             JoinCoordinator join = group.start("n4").parts().join;

@@ -3,7 +3,6 @@ package io.dsfm.ratis.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.proto.MemberAction;
-import io.dsfm.ratis.raft.rpc.ListenerTimer;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import java.nio.file.Path;
 import org.apache.ratis.server.RaftServer;
@@ -65,6 +64,9 @@ final class PromotionTest {
 
     /** Also if there is none. */
     private static boolean isTimerHeldUp(RaftServer.Division division) {
-        return ListenerTimer.threads(division).stream().allMatch(timer -> timer.getState() == Thread.State.BLOCKED);
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> division.getThreadGroup().equals(thread.getThreadGroup()))
+                .filter(thread -> thread.getClass().getSimpleName().equals("FollowerState"))
+                .allMatch(timer -> timer.getState() == Thread.State.BLOCKED);
     }
 }

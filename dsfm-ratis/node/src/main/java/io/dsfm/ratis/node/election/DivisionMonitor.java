@@ -122,7 +122,7 @@ public final class DivisionMonitor {
         timesStuck++;
         String reason = "it could not persist its vote";
         try {
-            log.elections().abandonElection(members.voters());
+            log.elections().abandonElection();
         } catch (IOException | RuntimeException e) {
             reason = DiskFault.explain(reason, e);
         }

@@ -31,7 +31,7 @@ public final class Ballot {
     private Ballot() {}
 
     /** Answers a request for a vote or pre-vote. A vote is on disk when this returns. */
-    public static RequestVoteReplyProto cast(RaftServer server, RequestVoteRequestProto request) throws IOException {
+    static RequestVoteReplyProto cast(RaftServer server, RequestVoteRequestProto request) throws IOException {
         RaftRpcRequestProto call = request.getServerRequest();
         RaftServer.Division division = server.getDivision(ProtoUtils.toRaftGroupId(call.getRaftGroupId()));
         RaftPeerId candidate = RaftPeerId.valueOf(call.getRequestorId());
@@ -41,6 +41,16 @@ public final class Ballot {
             }
         }
         return server.requestVote(request); // outside the monitor, since Ratis may wait for a role to end
+    }
+
+    /** Spends this node's vote in {@code term} on itself without campaigning, unless that vote is already cast. */
+    public static void spend(RaftServer.Division division, long term) throws IOException {
+        RaftPeerId self = division.getId();
+        synchronized (division) {
+            if (division.getInfo().isAlive() && isFree(division, term, self)) {
+                RatisState.vote(division, term, self, !wouldAbstain(division, self));
+            }
+        }
     }
 
     private static boolean wouldAbstain(RaftServer.Division division, RaftPeerId candidate) {
@@ -63,7 +73,7 @@ public final class Ballot {
         if (isGranted && !request.getPreVote()) {
             isGranted = isFree(division, request.getCandidateTerm(), candidate);
             if (isGranted) {
-                RatisState.vote(division, request.getCandidateTerm(), candidate);
+                RatisState.vote(division, request.getCandidateTerm(), candidate, false);
             }
         }
         return reply(request, isGranted)

@@ -108,7 +108,12 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     @Override
     public void start() throws IOException {
         for (RaftGroupId group : server.getGroupIds()) {
-            ListenerTimer.end(server.getDivision(group));
+            RaftServer.Division division = server.getDivision(group);
+            // On promotion, Ratis joins a listener's timer thread under the monitor that the thread may be waiting for.
+            // A listener needs no timer, and Ratis starts a new one when it is promoted.
+            if (division.getInfo().isListener()) {
+                RatisState.stopTimer(division);
+            }
         }
         network.start(adapter);
     }
@@ -228,7 +233,11 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
             String what = "this node was about to lead without a quorum of votes: term=" + term;
             IllegalStateException failure = new IllegalStateException(what);
             LOG.warn("{}, stepping down", what);
-            adapter.stepDown(division, term + 1, Runnable::run);
+            try {
+                RatisState.stepDown(division, term + 1);
+            } catch (IOException | RuntimeException e) {
+                failure.addSuppressed(e);
+            }
             if (division.getInfo().isLeader()) {
                 listener.onFailed(what + "; restart it, its data is intact", failure);
             }

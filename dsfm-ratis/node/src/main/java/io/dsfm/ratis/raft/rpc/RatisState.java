@@ -4,23 +4,35 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a division's state that Ratis's public interfaces do not reach. This is the only class that calls Ratis
  * by reflection. It fails to load if a method is missing, and every node loads it when it starts.
  *
- * <p>Threading: the caller holds the division's monitor, except in {@link #setElectionsPaused}.
+ * <p>Threading: the caller holds the division's monitor, except in the public methods and {@link #stopTimer}.
  */
 public final class RatisState {
 
     private static final Method STATE = method("RaftServerImpl", "getState");
     private static final Method ROLE = method("RaftServerImpl", "getRole");
-    private static final Method FOLLOW =
-            method("RaftServerImpl", "changeToFollowerAndPersistMetadata", long.class, boolean.class, Object.class);
+    private static final Method FOLLOW = method(
+            "RaftServerImpl",
+            "changeToFollower",
+            long.class,
+            boolean.class,
+            boolean.class,
+            Object.class,
+            AtomicBoolean.class);
     private static final Method VOTED_FOR = method("ServerState", "getVotedFor");
     private static final Method GRANT_VOTE = method("ServerState", "grantVote", RaftPeerId.class);
     private static final Method PERSIST = method("ServerState", "persistMetadata");
@@ -28,6 +40,9 @@ public final class RatisState {
     private static final Method PAUSE = method("RoleInfo", "setLeaderElectionPause", boolean.class);
     private static final Method UPDATER = method("ServerState", "getStateMachineUpdater");
     private static final Field UPDATER_STATE = field(UPDATER.getReturnType(), "state");
+    private static final Method STOP_TIMER = method("RoleInfo", "shutdownFollowerState");
+    private static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
+    private static final Field WORKER_RUNNING = field(WORKER.getType(), "running");
 
     private RatisState() {}
 
@@ -46,12 +61,41 @@ public final class RatisState {
         return (RaftPeerId) call(VOTED_FOR, call(STATE, division));
     }
 
-    /** Moves to {@code term}, ends a candidacy, and stores the vote. */
-    static void vote(RaftServer.Division division, long term, RaftPeerId candidate) throws IOException {
-        call(FOLLOW, division, term, true, "candidate:" + candidate);
+    /** Moves to {@code term}, ends a candidacy, and stores the vote. A learner cannot restart its election timer. */
+    static void vote(RaftServer.Division division, long term, RaftPeerId candidate, boolean restartsTimer)
+            throws IOException {
+        call(FOLLOW, division, term, restartsTimer, true, "candidate:" + candidate, new AtomicBoolean());
         Object state = call(STATE, division);
         call(GRANT_VOTE, state, candidate);
         call(PERSIST, state);
+    }
+
+    /**
+     * Makes a running voter a follower in {@code term}, without a vote, unless it has reached that term. Does not wait
+     * for the threads of its former role.
+     */
+    public static void stepDown(RaftServer.Division division, long term) throws IOException {
+        synchronized (division) {
+            DivisionInfo info = division.getInfo();
+            if (info.getLifeCycleState() == LifeCycle.State.RUNNING && info.getCurrentTerm() < term) {
+                call(FOLLOW, division, term, true, false, "stepDown", new AtomicBoolean());
+                call(PERSIST, call(STATE, division));
+            }
+        }
+    }
+
+    /** Stops the election timer, and waits for its thread, which may need the division's monitor. */
+    static void stopTimer(RaftServer.Division division) throws IOException {
+        ((CompletableFuture<?>) call(STOP_TIMER, call(ROLE, division))).join();
+    }
+
+    /** Lets the log worker exit after its current task, as closing the log does. */
+    public static void stopLogWorker(RaftLog log) {
+        try {
+            WORKER_RUNNING.setBoolean(WORKER.get(log), false);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot write Ratis's field: " + WORKER_RUNNING, e);
+        }
     }
 
     /** Makes a configuration of the log known. Does nothing if it already is. */

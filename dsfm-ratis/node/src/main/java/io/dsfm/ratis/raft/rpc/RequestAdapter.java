@@ -37,6 +37,7 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.Empty;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
@@ -368,30 +369,13 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         return ExtraFields.withRefusedAt(Ballot.cast(server, lacking), refusedAt);
     }
 
-    /**
-     * Moves a leader to a later term, asynchronously, by faking a vote request from a candidate with an empty log. If
-     * this fails, the member's next reply triggers it again.
-     */
+    /** Moves a leader to a later term, asynchronously. If this fails, the member's next reply triggers it again. */
     void stepDown(RaftServer.Division leader, long term) {
-        stepDown(leader, term, votes);
-    }
-
-    void stepDown(RaftServer.Division leader, long term, Executor executor) {
-        RequestVoteRequestProto request = RequestVoteRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(leader.getId().toByteString())
-                        .setReplyId(leader.getId().toByteString())
-                        .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
-                                leader.getMemberId().getGroupId())))
-                .setCandidateTerm(term)
-                .setCandidateLastEntry(TermIndexProto.newBuilder().setTerm(0).setIndex(0))
-                .build();
         try {
-            CompletableFuture<byte[]> unused = call(
-                    executor,
-                    () -> leader.getInfo().getCurrentTerm() < term
-                            ? server.requestVote(request)
-                            : RequestVoteReplyProto.getDefaultInstance());
+            CompletableFuture<byte[]> unused = call(votes, () -> {
+                RatisState.stepDown(leader, term);
+                return Empty.getDefaultInstance();
+            });
         } catch (RejectedExecutionException e) {
             // the node is shutting down
         }

@@ -57,7 +57,7 @@ public final class RatisElections implements ElectionControl {
         return !last.equals(EntryId.NONE) && startElection(leader, last);
     }
 
-    /** Fakes a leadership transfer from {@code leader}. */
+    /** Uses Raft's TimeoutNow request, as {@code leader} would in a leadership transfer. */
     private boolean startElection(String leader, EntryId last) throws IOException {
         return log.server()
                 .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
@@ -69,31 +69,14 @@ public final class RatisElections implements ElectionControl {
                 .getSuccess();
     }
 
-    /** Fakes a vote request from a later term, with an empty log, so that a node with entries does not grant it. */
     @Override
-    public void abandonElection(List<String> members) throws IOException {
-        String self = log.self();
-        String other =
-                members.stream().filter(node -> !node.equals(self)).findFirst().orElse(self);
-        log.server()
-                .requestVote(RequestVoteRequestProto.newBuilder()
-                        .setServerRequest(requestOf(other))
-                        .setCandidateTerm(log.term() + 1)
-                        .setCandidateLastEntry(TermIndex.valueOf(0, 0).toProto())
-                        .build());
+    public void abandonElection() throws IOException {
+        RatisState.stepDown(log.division(), log.term() + 1);
     }
 
     @Override
     public void advanceTerm(long term) throws IOException {
-        EntryId last = log.lastEntry();
-        Ballot.cast(
-                log.server(),
-                RequestVoteRequestProto.newBuilder()
-                        .setServerRequest(requestOf(log.self()))
-                        .setCandidateTerm(term)
-                        .setCandidateLastEntry(
-                                TermIndex.valueOf(last.term(), last.index()).toProto())
-                        .build());
+        Ballot.spend(log.division(), term);
         if (log.term() < term) {
             throw new IOException("could not advance to the group's term: term=" + log.term() + ", accepted: " + term);
         }

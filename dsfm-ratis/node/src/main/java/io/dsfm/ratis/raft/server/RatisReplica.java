@@ -62,7 +62,6 @@ public final class RatisReplica implements Raft {
     private final ReplicationDelay delay;
     private final RatisElections elections;
     private final LogReader reader = new RatisLogReader(this);
-    private final LogWorkerThread logWorker = new LogWorkerThread();
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callId = new AtomicLong();
     private volatile RaftServer server;
@@ -102,7 +101,7 @@ public final class RatisReplica implements Raft {
                 .setParameters(PeerRpcType.parameters(wiring))
                 .setStateMachineRegistry(group -> {
                     RatisSettings.shortenStepDownWait(properties, config.timeouts());
-                    return new RatisStateMachine(listener, directory, logWorker, wiring.listener()::onFailed);
+                    return new RatisStateMachine(listener, directory, wiring.listener()::onFailed);
                 })
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
@@ -117,9 +116,8 @@ public final class RatisReplica implements Raft {
 
     /** Closes the server once the whole log is fsynced, or after the timeout. Appends must have stopped. */
     public void close(Duration timeout) throws IOException {
-        RaftLog entries = division.getRaftLog();
-        awaitFlushed(entries, timeout);
-        logWorker.close(server, entries);
+        awaitFlushed(division.getRaftLog(), timeout);
+        server.close();
     }
 
     /** Ratis drops unwritten entries when it closes. */

@@ -3,6 +3,7 @@ package io.dsfm.ratis.raft.server;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.rpc.FlushHook;
+import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.thread.Fatal;
@@ -13,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -21,9 +21,9 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
@@ -43,24 +43,25 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
 
     private final RaftListener listener;
     private final RaftDirectory directory;
-    private final LogWorkerThread logWorker;
     private final Fatal fatal;
 
     /** Whether an entry has been applied or a snapshot restored since startup. */
     private boolean hasApplied;
 
     private boolean isAbandoned;
+    private volatile RaftServer.Division division;
+    private volatile @Nullable Thread logWorker;
 
-    RatisStateMachine(RaftListener listener, RaftDirectory directory, LogWorkerThread logWorker, Fatal fatal) {
+    RatisStateMachine(RaftListener listener, RaftDirectory directory, Fatal fatal) {
         this.listener = listener;
         this.directory = directory;
-        this.logWorker = logWorker;
         this.fatal = fatal;
     }
 
     @Override
     public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
         super.initialize(server, groupId, storage);
+        division = server.getDivision(groupId);
         getLifeCycle().startAndTransition(() -> continueAfter(listener.onOpening()));
     }
 
@@ -108,7 +109,6 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     /** An append on the leader. Called in log order, under the log lock. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext transaction) throws IOException {
-        RaftServer.Division division = division();
         byte[] bytes = LogData.of(transaction.getStateMachineLogEntry());
         onAppended(division.getInfo().getCurrentTerm(), division.getRaftLog().getNextIndex(), bytes);
         return transaction;
@@ -137,7 +137,9 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     /** Ratis calls this before each fsync. */
     @Override
     public CompletableFuture<Void> flush(long writtenIndex) {
-        logWorker.onWriting();
+        if (logWorker == null) {
+            logWorker = Thread.currentThread();
+        }
         FlushHook.onFlushing(getServer().join());
         listener.onFlushing(writtenIndex);
         return CompletableFuture.completedFuture(null);
@@ -203,33 +205,19 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
-        report(info -> listener.onLeaderChanged(
-                info.getCurrentTerm(), Objects.toString(leader, null), getId().equals(leader)));
+        listener.onLeaderChanged(
+                division.getInfo().getCurrentTerm(), Objects.toString(leader, null), getId().equals(leader));
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        report(info -> listener.onSteppedDown(info.getCurrentTerm()));
+        listener.onSteppedDown(division.getInfo().getCurrentTerm());
     }
 
     @Override
     public void notifyLeaderReady() {
-        report(info -> {
-            boolean leads = info.isLeader();
-            listener.onLeaderReady(info.getCurrentTerm(), getId().toString(), leads);
-        });
-    }
-
-    private void report(Consumer<DivisionInfo> event) {
-        try {
-            event.accept(division().getInfo());
-        } catch (IOException e) {
-            fatal.onFatal("the Raft division has been closed", e);
-        }
-    }
-
-    private RaftServer.Division division() throws IOException {
-        return getServer().join().getDivision(getGroupId());
+        boolean leads = division.getInfo().isLeader();
+        listener.onLeaderReady(division.getInfo().getCurrentTerm(), getId().toString(), leads);
     }
 
     @Override
@@ -242,11 +230,24 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         getLifeCycle().checkStateAndClose(() -> {
             try {
                 listener.onClosing();
+                stopIdleLogWorker();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted while the instances stopped", e);
             }
         });
+    }
+
+    /** Ratis closes the log next, and an idle worker would take up to a second to notice. */
+    private void stopIdleLogWorker() {
+        Thread worker = logWorker;
+        RaftLog log = division.getRaftLog();
+        if (worker != null && log.isOpened() && log.getFlushIndex() >= log.getNextIndex() - 1) {
+            RatisState.stopLogWorker(log);
+            if (worker.getState() == Thread.State.TIMED_WAITING) { // an interrupt would close a file that it is writing
+                worker.interrupt();
+            }
+        }
     }
 
     /** The node takes snapshots on its own schedule, so this only reports the newest. */

@@ -112,8 +112,8 @@ final class FlushHookTest {
                         "onEntriesFrom", args -> null,
                         "onDurable", args -> durable.complete((Long) args[1])));
         // Only its flush is used.
-        RatisStateMachine machine = new RatisStateMachine(
-                Stub.of(RaftListener.class, Map.of("onFlushing", args -> null)), null, new LogWorkerThread(), null);
+        RatisStateMachine machine =
+                new RatisStateMachine(Stub.of(RaftListener.class, Map.of("onFlushing", args -> null)), null, null);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(node))
                 .setGroup(group)
