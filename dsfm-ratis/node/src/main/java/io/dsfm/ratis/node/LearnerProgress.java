@@ -1,8 +1,9 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.node.coordination.PeerCoordinator;
+import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.snapshot.SnapshotTransfers;
+import io.dsfm.ratis.node.snapshot.schedule.SnapshotProtocol;
 import io.dsfm.ratis.proto.CommandProgress;
 import java.util.Locale;
 
@@ -11,18 +12,19 @@ import java.util.Locale;
  *
  * <p>Threading: any thread; nothing blocks.
  */
-record LearnerProgress(PeerCoordinator peers, SnapshotTransfers transfers, Execution execution) {
+record LearnerProgress(
+        FollowerTracker followers, SnapshotProtocol polls, SnapshotTransfers transfers, Execution execution) {
 
     CommandProgress of(String node) {
         CommandProgress.Builder progress = CommandProgress.newBuilder();
         long sentBytes = transfers.advancingBytes(node);
-        if (peers.followers().isRestoring(node)) {
+        if (followers.isRestoring(node)) {
             progress.setActivity("waiting for " + node + " to load the snapshot");
         } else if (sentBytes > 0) {
             progress.setActivity(
                     String.format(Locale.ROOT, "sending a snapshot to %s: %,d MB", node, sentBytes / 1_000_000));
         } else {
-            long behind = Math.max(0, execution.feed().committed().index() - peers.executedIndex(node));
+            long behind = Math.max(0, execution.feed().committed().index() - polls.executedIndex(node));
             progress.setActivity(
                             String.format(Locale.ROOT, "waiting for %s to catch up: %,d entries behind", node, behind))
                     .setRemaining(behind);

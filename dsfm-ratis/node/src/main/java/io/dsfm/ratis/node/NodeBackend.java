@@ -15,7 +15,6 @@ import io.dsfm.ratis.gateway.Requests;
 import io.dsfm.ratis.gateway.StreamSink;
 import io.dsfm.ratis.gateway.SubmitReader;
 import io.dsfm.ratis.node.backup.BackupSender;
-import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.join.JoinCoordinator;
@@ -73,7 +72,7 @@ final class NodeBackend implements NodeService {
     private final Leadership leadership;
     private final StatusReader statusReader;
     private final StreamAgent stream;
-    private final PeerCoordinator peers;
+    private final PeerParts peers;
     private final LearnerProgress learners;
     private final BackupSender backups;
     private final Shadows shadows;
@@ -232,7 +231,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<byte[]> query(byte[] query) {
-        if (!log.isLeader() || peers.rivals().refusal() != null) {
+        if (!log.isLeader() || peers.rivals.refusal() != null) {
             // Only the leader answers, since a follower may lag behind the released results.
             return CompletableFuture.failedFuture(new RefusedException(refusal()));
         }
@@ -243,10 +242,10 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<DatedAnswer> queryHere(byte[] query) {
-        if (!members.list().isObserver(config.node()) || peers.rivals().refusal() != null) {
+        if (!members.list().isObserver(config.node()) || peers.rivals.refusal() != null) {
             return NodeService.super.queryHere(query);
         }
-        Long asOfNanos = peers.asOfNanos(); // read first, so that the queried state is at least this fresh
+        Long asOfNanos = peers.staleness.asOfNanos(); // read first, so that the queried state is at least this fresh
         if (asOfNanos == null) {
             return CompletableFuture.failedFuture(new RefusedException(Refusal.newBuilder()
                     .setReason(RefusalReason.BUSY)
@@ -265,7 +264,7 @@ final class NodeBackend implements NodeService {
         if (execution.isRestoring()) {
             stream.redirect(request, sink, "this node is restoring its state");
         } else {
-            String refusal = peers.rivals().refusal();
+            String refusal = peers.rivals.refusal();
             if (refusal == null) {
                 stream.subscribe(request, sink);
                 return;
@@ -346,8 +345,8 @@ final class NodeBackend implements NodeService {
         String node = request.getNode();
         return switch (request.getAction()) {
             case ADD_MEMBER -> add(request);
-            case PROMOTE_MEMBER -> peers.changes().promote(node);
-            case REMOVE_MEMBER -> peers.changes().remove(node);
+            case PROMOTE_MEMBER -> peers.changes.promote(node);
+            case REMOVE_MEMBER -> peers.changes.remove(node);
             case SET_MEMBER -> move(request);
             default -> invalid("unknown membership change: action=" + request.getActionValue() + ", accepted: 1 to 4");
         };
@@ -358,13 +357,12 @@ final class NodeBackend implements NodeService {
             return invalid("invalid node id: '" + request.getNode() + "', accepted: " + NodeConfigReader.NAME);
         }
         try {
-            return peers.changes()
-                    .add(new Member(
-                            request.getNode(),
-                            advertised(request.getRaftAddress()),
-                            advertised(request.getClientAddress()),
-                            addressOf(request.getHttpAddress()),
-                            request.getObserver() ? Role.OBSERVER : Role.VOTER));
+            return peers.changes.add(new Member(
+                    request.getNode(),
+                    advertised(request.getRaftAddress()),
+                    advertised(request.getClientAddress()),
+                    addressOf(request.getHttpAddress()),
+                    request.getObserver() ? Role.OBSERVER : Role.VOTER));
         } catch (IllegalArgumentException e) {
             return invalid(String.valueOf(e.getMessage()));
         }
@@ -375,15 +373,14 @@ final class NodeBackend implements NodeService {
             HostPort raft = addressOf(request.getRaftAddress());
             HostPort client = addressOf(request.getClientAddress());
             HostPort http = addressOf(request.getHttpAddress());
-            return peers.changes()
-                    .move(
-                            request.getNode(),
-                            member -> new Member(
-                                    member.node(),
-                                    raft == null ? member.raftAddress() : raft,
-                                    client == null ? member.clientAddress() : client,
-                                    http == null ? member.httpAddress() : http,
-                                    member.role()));
+            return peers.changes.move(
+                    request.getNode(),
+                    member -> new Member(
+                            member.node(),
+                            raft == null ? member.raftAddress() : raft,
+                            client == null ? member.clientAddress() : client,
+                            http == null ? member.httpAddress() : http,
+                            member.role()));
         } catch (IllegalArgumentException e) {
             return invalid(String.valueOf(e.getMessage()));
         }
@@ -432,7 +429,7 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<Activated> activate(int version) {
         return log.isLeaderReady()
-                ? peers.changes().withMembersFixed("version " + version, () -> versions.activate(version, inputPath))
+                ? peers.changes.withMembersFixed("version " + version, () -> versions.activate(version, inputPath))
                 : CompletableFuture.failedFuture(new RefusedException(refusal()));
     }
 

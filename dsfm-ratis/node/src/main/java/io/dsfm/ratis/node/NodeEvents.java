@@ -46,7 +46,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     @Override
     public void onExecuted(Progress progress) {
         parts.inputPath.onProgress(progress);
-        parts.peers.onExecuted();
+        parts.peerEvents.onExecuted();
     }
 
     @Override
@@ -159,7 +159,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
 
     private void announce(Leader leader) {
         if (!leader.getNode().isEmpty()) {
-            parts.peers.onLeaderKnown();
+            parts.peers.failover.onLeader();
         }
         parts.leaderChanges.onLeaderChanged(leader.getNode());
         parts.execution.release().announce(leader);
@@ -168,7 +168,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     }
 
     private void onLeader(long term, boolean leads) {
-        parts.peers.onLeader(term, leads);
+        parts.peerEvents.onLeader(term, leads);
         NodeConfig config = parts.config;
         long before = ledTerm.getAndSet(leads ? term : NOT_LEADING);
         if (leads) {

@@ -2,7 +2,7 @@ package io.dsfm.ratis.node;
 
 import com.codahale.metrics.Gauge;
 import io.dsfm.ratis.core.KeyUsage;
-import io.dsfm.ratis.node.coordination.PeerCoordinator;
+import io.dsfm.ratis.node.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.instance.DigestSchedule;
@@ -49,7 +49,7 @@ final class NodeMetrics {
         metrics.ofInputPath(parts.inputPath);
         metrics.ofStream(parts.execution.stream());
         metrics.ofSnapshots(parts.snapshotProblems, parts.store);
-        metrics.ofElections(parts.peers, parts.leaderChanges);
+        metrics.ofElections(parts.peers.catchUp, parts.leaderChanges);
         metrics.ofGroup(parts.members, parts.log);
         metrics.ofReadiness(parts.readiness);
         metrics.ofDisk(directory);
@@ -164,11 +164,11 @@ final class NodeMetrics {
                 .map(newest -> newest.name().file().toFile());
     }
 
-    private void ofElections(PeerCoordinator peers, LeaderChangeCounter leaders) {
-        register("raft.leaderKnown", () -> peers.catchUp().leaderId() == null ? 0 : 1);
+    private void ofElections(CatchUpProtocol catchUp, LeaderChangeCounter leaders) {
+        register("raft.leaderKnown", () -> catchUp.leaderId() == null ? 0 : 1);
         register("election.changes", leaders::changes);
         register("election.takeovers", leaders::electionsWon);
-        register("election.leaderlessMillis", peers::leaderlessMillis);
+        register("election.leaderlessMillis", catchUp::leaderlessMillis);
     }
 
     private void ofTls(@Nullable NodeTls tls) {

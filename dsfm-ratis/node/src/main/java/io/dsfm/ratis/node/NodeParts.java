@@ -9,11 +9,11 @@ import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.gateway.Gateway;
-import io.dsfm.ratis.node.coordination.PeerCoordinator;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.input.ExecutionView;
 import io.dsfm.ratis.node.input.InputPath;
+import io.dsfm.ratis.node.input.LeaderInputs;
 import io.dsfm.ratis.node.input.LogClock;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
@@ -46,6 +46,7 @@ import io.dsfm.ratis.node.upgrade.VersionChange;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.raft.LeaderLease;
+import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import io.dsfm.ratis.thread.Fatal;
@@ -54,7 +55,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,7 +90,9 @@ final class NodeParts {
     final SnapshotLoader restore;
     final VersionArchive archive;
     final VersionChange versions;
-    final PeerCoordinator peers;
+    final LeaderLease lease;
+    final PeerParts peers;
+    final PeerEvents peerEvents;
     final LearnerProgress learners;
     final Leadership leadership;
     final LeaderChangeCounter leaderChanges = new LeaderChangeCounter();
@@ -146,8 +148,8 @@ final class NodeParts {
         gracefulShutdown = new GracefulShutdown(recovery, directory, stored.raft());
 
         // Execution and release
-        LeaderLease lease = new LeaderLease(config.members().size() - 1);
-        ReleaseRules rules = releaseRules(level, lease);
+        lease = new LeaderLease(config.members().size() - 1);
+        ReleaseRules rules = releaseRules(level);
         digests = new DigestSchedule(builds.instances(), System::nanoTime, new SlowDigestWarning(config));
         execution = createExecution(rules);
         // A lone voter would elect itself before it has its state, since no other node could reject it.
@@ -166,26 +168,11 @@ final class NodeParts {
         versions = new VersionChange(execution, snapshots, store, dataVersion, archive, builds, directory);
 
         // Coordination with the other nodes
-        peers = new PeerCoordinator(
-                config,
-                directory,
-                lifecycle,
-                members,
-                ports.membershipListener(onRemoved),
-                surroundings.network(),
-                recovery,
-                stored.votes(),
-                join,
-                lease,
-                replicationDelay,
-                log,
-                execution,
-                snapshots,
-                skips,
-                fatal);
+        peers = new PeerParts(this, stored, rules.lease(), onRemoved, fatal);
+        peerEvents = new PeerEvents(this, peers, lifecycle, fatal);
         leadership =
-                new Leadership(log, members, execution, rules, peers.followers(), peers.catchUp()::leaderId, lifecycle);
-        learners = new LearnerProgress(peers, transfers, execution);
+                new Leadership(log, members, execution, rules, peers.followers, peers.catchUp::leaderId, lifecycle);
+        learners = new LearnerProgress(peers.followers, peers.snapshotPolls, transfers, execution);
 
         // Input
         ExecutionView view = ExecutionView.of(execution, level);
@@ -193,21 +180,12 @@ final class NodeParts {
                 surroundings.epochNanos(),
                 System::nanoTime,
                 () -> view.progress().timestampNanos());
+        LeaderInputs leaderInputs = new LeaderInputs(settings(), keyLimits(), view, clock::now, System::nanoTime);
         inputPath = new InputPath(
-                config.limits(),
-                settings(),
-                keyLimits(),
-                log,
-                view,
-                clock::now,
-                System::nanoTime,
-                leadership::refusal,
-                metrics,
-                fatal);
+                config.limits(), leaderInputs, log, view, System::nanoTime, leadership::refusal, metrics, fatal);
         keySupport = new KeySupport(
                 directory,
-                () -> Stream.concat(otherMembers().stream(), peers.changes().adding().stream())
-                        .toList(),
+                peers.changes::othersAndNewcomer,
                 surroundings.network()::knowsKeys,
                 surroundings.network()::isConnected,
                 () -> view.progress().keys().isUsed());
@@ -216,7 +194,13 @@ final class NodeParts {
         NodeTls tls = surroundings.tls();
         Runnable certificates = tls == null ? () -> {} : tls::poll;
         housekeeping = new Housekeeping(
-                execution, store, snapshots, leadership, peers::executedIndex, certificates, System::nanoTime);
+                execution,
+                store,
+                snapshots,
+                leadership,
+                peers.snapshotPolls::executedIndex,
+                certificates,
+                System::nanoTime);
         stallWatches = execution.instances().stream()
                 .map(instance -> new StallWatch(
                         instance, execution.feed(), config.arbiter().stall()))
@@ -224,7 +208,7 @@ final class NodeParts {
         readiness = new Readiness(lifecycle, this, directory);
     }
 
-    private ReleaseRules releaseRules(ReleaseLevel level, LeaderLease lease) {
+    private ReleaseRules releaseRules(ReleaseLevel level) {
         // An instance's lead over another consists of queued inputs, the entries being executed, and queued outcomes.
         // An entry may come from any leader, so assume the largest that a configuration allows.
         int entryOutcomes = NodeConfig.Limits.ENTRY_INPUTS_MAX + 3 + Instance.TIMERS_FIRED_MAX;
@@ -300,18 +284,28 @@ final class NodeParts {
                         config.application(),
                         () -> builds.handshakeVersion(join.identity(), versions.version()),
                         join::identity,
-                        peers.rivals()));
+                        peers.rivals));
         recovery.learn(stored.missing());
         execution.stream().start();
 
+        long releasedIndex = execution.stream().foundIndex();
+        PeerWiring wiring = new PeerWiring(
+                surroundings.network(),
+                peers.guard,
+                lease,
+                peerEvents,
+                replicationDelay,
+                peers.appendGate,
+                transfers,
+                clock,
+                releasedIndex);
         // NodeEvents.onOpening starts execution and selects the newest snapshot.
-        RaftStarter.start(
-                stored, log, new NodeEvents(this), peers.wiring(transfers, clock), surroundings.entryBytesMax());
+        RaftStarter.start(stored, log, new NodeEvents(this), wiring, surroundings.entryBytesMax());
         shouldFlush = true;
-        peers.onLogOpen();
+        peerEvents.onLogOpen();
         replayLog();
 
-        peers.start(() -> {
+        Runnable slowTasks = () -> {
             readiness.run();
             keySupport.remember();
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
@@ -319,7 +313,8 @@ final class NodeParts {
                 versions.run();
                 housekeeping.run();
             }
-        });
+        };
+        peers.ticker.start(tick -> peerEvents.onTick(tick, slowTasks));
         inputPath.start();
         shadows = Shadows.start(config, builds.shadows(), builds.of(0), execution.feed(), store);
         NodeMetrics.register(this, stored.directory());
@@ -358,7 +353,7 @@ final class NodeParts {
             skips.close();
             shadows.stop();
             inputPath.stop();
-            peers.stopTicking();
+            peers.ticker.stop();
             execution.flushes().end();
             closeLog();
             peers.close();
@@ -382,7 +377,7 @@ final class NodeParts {
         }
         Duration configured = config.timeouts().shutdown();
         Duration timeout = configured.compareTo(FLUSH_TIMEOUT) < 0 ? configured : FLUSH_TIMEOUT;
-        peers.appendGate().close(timeout);
+        peers.appendGate.close(timeout);
         log.close(timeout);
     }
 

@@ -13,7 +13,6 @@ import io.dsfm.ratis.node.api.ApiPort;
 import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
-import io.dsfm.ratis.node.membership.MembershipListener;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.wire.Transport;
@@ -186,22 +185,12 @@ final class NodePorts {
         }
     }
 
-    /** A listener that announces membership changes to clients, and runs {@code removed} if this node is removed. */
-    MembershipListener membershipListener(Runnable removed) {
-        return new MembershipListener() {
-            @Override
-            public void onMembersChanged() {
-                Gateway open = gateway;
-                if (open != null) {
-                    open.onMembersChanged();
-                }
-            }
-
-            @Override
-            public void onRemoved() {
-                removed.run();
-            }
-        };
+    /** Sends each client a new welcome. Does not block. */
+    void onMembersChanged() {
+        Gateway open = gateway;
+        if (open != null) {
+            open.onMembersChanged();
+        }
     }
 
     /** Closes everything except the API port and the client port, which the caller closes first. */

@@ -87,7 +87,7 @@ final class Readiness implements Runnable {
         this.execution = parts.execution;
         this.snapshots = parts.snapshots;
         this.recovery = parts.recovery;
-        this.catchUp = parts.peers.catchUp();
+        this.catchUp = parts.peers.catchUp;
         this.tls = parts.surroundings.tls();
         this.api = parts.config.api();
         this.ports = parts.ports;

@@ -82,14 +82,14 @@ final class StatusReader {
         this.snapshotProblems = parts.snapshotProblems;
         this.join = parts.join;
         this.metrics = parts.metrics;
-        this.changes = parts.peers.changes();
+        this.changes = parts.peers.changes;
         this.learners = parts.learners;
         this.digests = execution.instances().stream()
                 .map(instance -> new StatusDigest(instance, parts.digests))
                 .toList();
-        this.catchUp = parts.peers.catchUp();
+        this.catchUp = parts.peers.catchUp;
         this.readiness = parts.readiness;
-        this.rivals = parts.peers.rivals();
+        this.rivals = parts.peers.rivals;
         this.stopNotices = parts.stopNotices;
         this.skips = parts.skips;
         this.shadows = parts.shadows;

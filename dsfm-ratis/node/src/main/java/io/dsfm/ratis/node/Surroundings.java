@@ -1,10 +1,13 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.MembersDigest;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.coordination.PeerCoordinator;
+import io.dsfm.ratis.node.membership.MembershipPublisher;
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.peer.socket.PeerSockets;
 import io.dsfm.ratis.thread.NodeThreads;
 import io.dsfm.ratis.thread.Processors;
 import io.dsfm.ratis.tls.NodeTls;
@@ -12,7 +15,12 @@ import io.dsfm.ratis.wire.SharedLoops;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoopGroup;
+import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +40,8 @@ public record Surroundings(
 
     private static final String LOOPS_NAME = "dsfm-io";
     private static final int EVENT_LOOPS = 2;
+    /** A peer that does not reply for this long counts as down until it reconnects. */
+    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
 
     /** Creates surroundings in which other nodes may have any configuration. */
     public Surroundings(PeerNetwork network, Transport clients, @Nullable NodeTls tls, LongSupplier epochNanos) {
@@ -67,7 +77,7 @@ public record Surroundings(
     private static Surroundings ofSockets(NodeConfig config, String membersDigest, @Nullable NodeTls tls) {
         EventLoopGroup eventLoops = eventLoops(config);
         return new Surroundings(
-                PeerCoordinator.network(config, membersDigest, tls, eventLoops),
+                peerSockets(config, membersDigest, tls, eventLoops),
                 new SharedLoops(eventLoops),
                 tls,
                 Surroundings::machineNanos);
@@ -77,6 +87,25 @@ public record Surroundings(
     static Surroundings ofSockets(NodeConfig config, PeerNetwork network) throws ConfigException {
         NodeTls tls = loadTls(config);
         return new Surroundings(network, new SharedLoops(eventLoops(config), true), tls, Surroundings::machineNanos);
+    }
+
+    /** Creates the socket network for a configuration. Closing the network shuts down {@code eventLoops}. */
+    private static PeerNetwork peerSockets(
+            NodeConfig config, String membersDigest, @Nullable NodeTls tls, EventLoopGroup eventLoops) {
+        Map<String, InetSocketAddress> others = new LinkedHashMap<>();
+        for (NodeConfig.Member member : config.members()) {
+            if (!member.node().equals(config.node())) {
+                others.put(member.node(), MembershipPublisher.address(member.raftAddress()));
+            }
+        }
+        HostPort here = config.listening().raftAddress();
+        InetSocketAddress bind = new InetSocketAddress(here.host(), here.port());
+        PeerSockets sockets = new PeerSockets(
+                config.group(), config.node(), membersDigest, bind, others, REPLY_TIMEOUT, tls, eventLoops);
+        sockets.declare(new ClientAddresses(
+                config.self().clientAddress().toString(),
+                Objects.toString(config.network().external().get(config.node()), "")));
+        return sockets;
     }
 
     private static EventLoopGroup eventLoops(NodeConfig config) {

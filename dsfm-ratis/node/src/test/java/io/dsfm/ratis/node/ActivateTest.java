@@ -246,7 +246,7 @@ final class ActivateTest extends VersionedGroup {
             assertThat(ask(group, "n1", node -> node.tryVersion(1)).getProblem())
                     .isEmpty();
 
-            MemberChanges changes = group.node("n1").parts().peers.changes();
+            MemberChanges changes = group.node("n1").parts().peers.changes;
             CompletableFuture<Void> other = new CompletableFuture<>();
             CompletableFuture<Void> made = changes.withMembersFixed("version 5", () -> other);
             String underWay = "another change of the group is under way: version 5";

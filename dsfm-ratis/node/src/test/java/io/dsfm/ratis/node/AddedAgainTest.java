@@ -82,7 +82,7 @@ final class AddedAgainTest {
             long verdict = group.node(former)
                     .parts()
                     .peers
-                    .guard()
+                    .guard
                     .judge(group.awaitLeader(), end.index(), end.term(), end.index());
 
             assertThat(verdict).isNotEqualTo(ElectionGuard.GRANTED);

@@ -135,7 +135,7 @@ final class LeadershipTransferTest {
                 GroupClient client = group.client()) {
             String leader = group.awaitLeader();
             client.submit(input("for all")).get(30, TimeUnit.SECONDS);
-            FollowerTracker successors = group.node(leader).parts().peers.followers();
+            FollowerTracker successors = group.node(leader).parts().peers.followers;
             TestGroup.eventually(
                     "a successor is designated", () -> successors.designated().isPresent());
             String designated = successors.designated().orElseThrow();
@@ -161,7 +161,7 @@ final class LeadershipTransferTest {
             String behind = group.othersThan(leader).get(0);
             leaveBehind(group, client, behind);
             long term = group.status(leader).getTerm();
-            FollowerTracker successors = group.node(leader).parts().peers.followers();
+            FollowerTracker successors = group.node(leader).parts().peers.followers;
             TestGroup.eventually("the leader knows who is behind", () -> successors.whyNot(behind) != null);
             Leadership leadership = group.node(leader).parts().leadership;
 

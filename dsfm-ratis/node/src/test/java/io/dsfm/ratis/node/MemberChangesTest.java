@@ -54,7 +54,7 @@ final class MemberChangesTest {
             List<String> others = group.othersThan(leader);
             group.awaitCaughtUp();
             group.stop(others.get(0));
-            MemberChanges changes = group.node(leader).parts().peers.changes();
+            MemberChanges changes = group.node(leader).parts().peers.changes;
             TestGroup.eventually("the leader has noticed", () -> changes.isUnavailable(others.get(0)));
 
             assertThatThrownBy(() -> group.change(MemberAction.REMOVE_MEMBER, others.get(1)))
@@ -89,7 +89,7 @@ final class MemberChangesTest {
                 group.change(MemberAction.ADD_MEMBER, node);
             }
             String leader = group.awaitLeader();
-            MemberChanges changes = group.node(leader).parts().peers.changes();
+            MemberChanges changes = group.node(leader).parts().peers.changes;
 
             changes.remove("n5").thenCompose(done -> changes.remove("n4")).get(30, TimeUnit.SECONDS);
 
@@ -112,7 +112,7 @@ final class MemberChangesTest {
             TestGroup.eventually(
                     "there is a link to n5", () -> group.node("n5").parts().log.leaderId() == null);
             group.isolate("n5");
-            MemberChanges changes = group.node(leader).parts().peers.changes();
+            MemberChanges changes = group.node(leader).parts().peers.changes;
             NodeConfig.Member silent = group.config("n5").self();
 
             CompletableFuture<Void> added = changes.add(silent);

@@ -56,6 +56,6 @@ final class PendingAdd {
     private void start() {
         leader = group.node(group.awaitLeader()).parts();
         term = leader.log.term();
-        attempt = leader.peers.changes().add(group.config(node).self());
+        attempt = leader.peers.changes.add(group.config(node).self());
     }
 }

@@ -97,7 +97,7 @@ final class QuarantineTest {
             }
             assertThat(group.awaitLeaderOtherThan("n1")).isIn("n2", "n3");
             assertThat(group.node("n1").isLeaderReady()).isFalse();
-            assertThat(group.node("n1").parts().peers.guard().appliedIndex()).isEqualTo(VoteRule.UNFIT);
+            assertThat(group.node("n1").parts().peers.guard.appliedIndex()).isEqualTo(VoteRule.UNFIT);
         }
     }
 

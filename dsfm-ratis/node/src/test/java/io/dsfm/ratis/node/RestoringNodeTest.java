@@ -75,10 +75,9 @@ final class RestoringNodeTest {
 
         eventually(
                 "the leader knows that the node is restoring",
-                () -> String.valueOf(
-                                group.node(leader).parts().peers.followers().whyNot(slow))
+                () -> String.valueOf(group.node(leader).parts().peers.followers.whyNot(slow))
                         .contains("restoring"));
-        assertThat(group.node(leader).parts().peers.followers().designated()).isEmpty();
+        assertThat(group.node(leader).parts().peers.followers.designated()).isEmpty();
         assertThat(group.node(leader).parts().leadership.successors(Long.MAX_VALUE))
                 .isEmpty();
         assertThat(group.transfers(leader, slow)).isFalse();

@@ -102,9 +102,8 @@ final class SecondGroupTest {
 
             NODES.forEach(node -> eventually(
                     node + " has heard the other group's claim",
-                    () -> !group.node(node).parts().peers.rivals().warnings().isEmpty()));
-            eventually(
-                    "n3 refuses", () -> group.node("n3").parts().peers.rivals().refusal() != null);
+                    () -> !group.node(node).parts().peers.rivals.warnings().isEmpty()));
+            eventually("n3 refuses", () -> group.node("n3").parts().peers.rivals.refusal() != null);
             try (GroupClient client = group.clientOf("n3");
                     ResultStream stream = ResultStream.open(StreamOptions.builder(
                                     List.of(group.config("n3").self().clientAddress()))

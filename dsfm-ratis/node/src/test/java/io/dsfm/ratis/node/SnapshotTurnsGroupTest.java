@@ -91,7 +91,7 @@ final class SnapshotTurnsGroupTest {
 
         submit(50);
         assertThat(gate.begun).containsExactly(writer).doesNotContain(leader);
-        var followers = group.node(leader).parts().peers.followers();
+        var followers = group.node(leader).parts().peers.followers;
         eventually("a successor is designated", () -> followers.designated().isPresent());
         assertThat(followers.designated().orElseThrow()).isNotEqualTo(writer);
         gate.isOpen = true;

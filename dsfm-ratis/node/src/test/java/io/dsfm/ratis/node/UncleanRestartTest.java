@@ -43,7 +43,7 @@ final class UncleanRestartTest {
             RecoveryState memory = back.parts().recovery;
             if (hasLostItsRecord) {
                 assertThat(memory.isRecovering()).isTrue();
-                assertThat(back.parts().peers.guard().appliedIndex()).isEqualTo(VoteRule.UNFIT);
+                assertThat(back.parts().peers.guard.appliedIndex()).isEqualTo(VoteRule.UNFIT);
             }
             group.heal();
             TestGroup.eventually("it is whole", () -> !memory.isRecovering());

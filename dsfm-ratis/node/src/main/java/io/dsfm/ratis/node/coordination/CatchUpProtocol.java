@@ -2,7 +2,8 @@ package io.dsfm.ratis.node.coordination;
 
 import io.dsfm.ratis.core.CatchUpTracker;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
+import io.dsfm.ratis.node.coordination.ProgressMessage.CatchUpProbe;
+import io.dsfm.ratis.node.coordination.ProgressMessage.LeaderReport;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.RaftStatus;
@@ -32,8 +33,10 @@ public final class CatchUpProtocol {
     private final long startNanos = System.nanoTime();
     private volatile long heardNanos = startNanos;
     private volatile long excusedUntilNanos = startNanos;
+    private int leaderlessTicks;
+    private volatile long leaderlessMillis;
 
-    CatchUpProtocol(
+    public CatchUpProtocol(
             ProgressSender sender, RaftStatus log, Execution execution, LeaderLease lease, Duration electionMax) {
         this.sender = sender;
         this.log = log;
@@ -81,22 +84,40 @@ public final class CatchUpProtocol {
     }
 
     /** Called for each message from the leader of {@code term}. */
-    void onHeard(long term) {
+    public void onHeard(long term) {
         if (term >= log.term()) {
             heardNanos = System.nanoTime();
         }
     }
 
-    void onLeader(ProgressMessage message) {
-        onHeard(message.term());
-        if (message.requestId() > 0 && message.term() >= log.term()) {
+    void onLeader(LeaderReport report) {
+        onHeard(report.header().term());
+        if (report.pollId() > 0 && report.header().term() >= log.term()) {
             synchronized (tracker) {
-                tracker.onReply(message.requestId(), message.entry());
+                tracker.onReply(report.pollId(), report.last());
             }
         }
     }
 
-    void tick(boolean isSlowTick) {
+    /** Returns the length of the current or most recent period without a leader. */
+    public long leaderlessMillis() {
+        return leaderlessMillis;
+    }
+
+    /** Whether there has been no leader for so long that the node should poll its peers. Tick thread only. */
+    public boolean isLeaderOverdue() {
+        return leaderlessTicks >= Ticker.LEADERLESS_TICKS;
+    }
+
+    public void tick(boolean isSlowTick) {
+        update(isSlowTick);
+        leaderlessTicks = leaderId() == null ? leaderlessTicks + 1 : 0;
+        if (leaderlessTicks > 0) {
+            leaderlessMillis = leaderlessTicks * Ticker.TICK_MILLIS;
+        }
+    }
+
+    private void update(boolean isSlowTick) {
         long nowNanos = System.nanoTime();
         boolean isCaughtUp = isCaughtUp();
         if (!isSlowTick && (isCaughtUp || nowNanos - startNanos > EAGER_NANOS)) {
@@ -128,7 +149,7 @@ public final class CatchUpProtocol {
             }
         }
         if (leader != null && !leader.equals(sender.self())) {
-            sender.send(leader, Kind.ASK, EntryId.NONE, id);
+            sender.send(leader, new CatchUpProbe(id, sender.header()));
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Threading: any thread; non-blocking.
  */
-final class FallbackProtocol implements FallbackPeers {
+public final class FallbackProtocol implements FallbackPeers {
 
     /** How many of a request's last questions are looked up in the stored results. Checkpoints cover earlier ones. */
     private static final int LOOKUPS_MAX = 16;
@@ -31,7 +31,7 @@ final class FallbackProtocol implements FallbackPeers {
     private final RaftStatus log;
     private final Execution execution;
 
-    FallbackProtocol(String self, Members members, PeerNetwork network, RaftStatus log, Execution execution) {
+    public FallbackProtocol(String self, Members members, PeerNetwork network, RaftStatus log, Execution execution) {
         this.self = self;
         this.members = members;
         this.network = network;
@@ -56,8 +56,12 @@ final class FallbackProtocol implements FallbackPeers {
                         FallbackMessages.decodeReply(reply, request.questions().size()));
     }
 
+    public static boolean isRequest(byte[] body) {
+        return FallbackMessages.isRequest(body);
+    }
+
     /** Handles another node's request. */
-    CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
         FallbackMessages.Ask ask;
         try {
             ask = FallbackMessages.decodeRequest(body);

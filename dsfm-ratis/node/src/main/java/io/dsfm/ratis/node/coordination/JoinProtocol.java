@@ -1,26 +1,25 @@
 package io.dsfm.ratis.node.coordination;
 
-import static io.dsfm.ratis.node.coordination.JoinReplyMessage.JOIN_POLL_BIT;
-
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinRule;
 import io.dsfm.ratis.core.JoinState;
-import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
+import io.dsfm.ratis.node.coordination.ProgressMessage.FoundersReply;
+import io.dsfm.ratis.node.coordination.ProgressMessage.JoinPoll;
+import io.dsfm.ratis.node.coordination.ProgressMessage.JoinReply;
+import io.dsfm.ratis.node.coordination.ProgressMessage.LegacyJoinReply;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.membership.MembershipVersion;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and answers the join polls of {@link JoinCoordinator}, which also spread the group id.
  *
  * <p>Threading: messages on any thread; {@link #tick} on the tick thread.
  */
-final class JoinProtocol {
+public final class JoinProtocol {
 
     private final ProgressSender sender;
     private final JoinCoordinator join;
@@ -30,7 +29,7 @@ final class JoinProtocol {
     /** Whether a node has certainly never voted in this group. Called only on the leader. */
     private final Predicate<String> hasNeverVoted;
 
-    JoinProtocol(
+    public JoinProtocol(
             ProgressSender sender,
             JoinCoordinator join,
             RecoveryState recovery,
@@ -46,45 +45,36 @@ final class JoinProtocol {
     }
 
     /** Polls on every tick until this node participates, and then on slow ticks until it knows the group id. */
-    void tick(boolean isSlowTick) {
+    public void tick(boolean isSlowTick) {
         if (!join.isParticipating() || isSlowTick && join.identity() == JoinState.NO_IDENTITY) {
-            Watermark directoryId = new Watermark(FoundersMessage.ACCEPTED, 0, join.directoryId());
-            long pollId = join.pollId() | JOIN_POLL_BIT;
-            ProgressMessage poll = new ProgressMessage(
-                    Kind.ASK, log.term(), log.lastEntry(), directoryId, pollId, recovery.isRecovering());
-            sender.others().forEach(node -> sender.send(node, poll.encode()));
+            JoinPoll poll = new JoinPoll(
+                    join.directoryId(), join.pollId(), log.term(), log.lastEntry(), recovery.isRecovering(), true);
+            sender.others().forEach(node -> sender.send(node, poll));
         }
     }
 
-    /** Processes a reply. The sender's membership version is null if the membership has never changed. */
-    void onReply(String from, JoinReplyMessage message, @Nullable MembershipVersion version) {
-        if (!message.reply().countedRequester() && members.isOutdated(version)) {
+    void onReply(String from, JoinReply message) {
+        if (!message.reply().countedRequester() && members.isOutdated(message.version())) {
             join.onOtherMembers(from);
         } else {
-            join.onReply(from, message.pollId() & ~JOIN_POLL_BIT, message.reply(), from.equals(log.leaderId()));
+            join.onReply(from, message.pollId(), message.reply(), from.equals(log.leaderId()));
         }
     }
 
-    void onFounders(String from, FoundersMessage message) {
+    void onFounders(String from, FoundersReply message) {
         join.onFounders(message.founders());
-        onReply(from, message.reply(), null);
+        onReply(from, new JoinReply(message.pollId(), message.reply(), null));
     }
 
-    /** Handles a join poll or a version 0.1 node's reply to one. Returns false for any other message. */
-    boolean tryHandle(String from, ProgressMessage message) {
-        if (message.requestId() < JOIN_POLL_BIT) {
-            return false;
+    void onLegacyReply(String from, LegacyJoinReply reply) {
+        if (reply.isLeaderReport()) {
+            join.onLegacyLeader(from, reply.header().term());
+        } else {
+            join.onLegacyReply(from, reply.pollId(), reply.header().term(), reply.last());
         }
-        switch (message.kind()) {
-            case ASK -> onPoll(from, message);
-            case LEADER -> join.onLegacyLeader(from, message.term());
-            case LOG -> join.onLegacyReply(from, message.requestId() & ~JOIN_POLL_BIT, message.term(), message.entry());
-            default -> throw new IllegalArgumentException("unexpected reply to a join poll: " + message);
-        }
-        return true;
     }
 
-    private void onPoll(String from, ProgressMessage poll) {
+    void onPoll(String from, JoinPoll poll) {
         if (poll.isRecovering()) {
             join.onPolled(from);
         }
@@ -94,16 +84,14 @@ final class JoinProtocol {
         long term = sender.leaderTerm();
         boolean leads = term != ProgressSender.NOT_LEADING && term == termBefore;
         JoinRule.Reply reply = join.reply(
-                poll.watermark().sequence(), leads && hasNeverVoted.test(from), leads ? term : log.term(), last, leads);
-        JoinReplyMessage message = new JoinReplyMessage(poll.requestId(), reply);
+                poll.directoryId(), leads && hasNeverVoted.test(from), leads ? term : log.term(), last, leads);
         MembershipVersion version = members.version();
-        if (poll.watermark().term() == FoundersMessage.ACCEPTED
-                && join.founders().contains(poll.watermark().sequence())) {
-            sender.send(from, new FoundersMessage(message, join.founders()).encode());
+        if (poll.acceptsFounders() && join.founders().contains(poll.directoryId())) {
+            sender.send(from, new FoundersReply(poll.pollId(), reply, join.founders()));
         } else if (reply.countedRequester() || version != null || members.contains(from)) {
             // Any other reply would make a node that is still being added take itself for a member that has lost its
             // data.
-            sender.send(from, MembershipVersion.appendTo(message.encode(), version));
+            sender.send(from, new JoinReply(poll.pollId(), reply, version));
         }
     }
 }

@@ -23,7 +23,7 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Threading: {@link #tick} and {@link #onJoined} on the tick thread, the rest on any thread.
  */
-final class PoisonProtocol {
+public final class PoisonProtocol {
 
     private static final byte KIND = 4;
     private static final int REPEAT_TICKS = 25;
@@ -41,7 +41,7 @@ final class PoisonProtocol {
     private List<Skips.Skip> sentSkips = List.of();
     private long ticks;
 
-    PoisonProtocol(
+    public PoisonProtocol(
             PeerNetwork network,
             Execution execution,
             SkipAgent skips,
@@ -54,11 +54,11 @@ final class PoisonProtocol {
         this.bans = execution.release().queryBans();
     }
 
-    static boolean isRequest(byte[] body) {
+    public static boolean isRequest(byte[] body) {
         return body.length > 0 && body[0] == KIND;
     }
 
-    void tick(List<String> others) {
+    public void tick(List<String> others) {
         List<Ban> nowBans = bans.renewOwn();
         List<Skips.Skip> nowSkips = skips.finalSkips();
         boolean isChanged = !nowBans.equals(ownBans) || !nowSkips.equals(sentSkips);
@@ -70,7 +70,7 @@ final class PoisonProtocol {
     }
 
     /** The layout is the kind, the number of bans, two digests per ban, and the skips as text. */
-    void send(String node) {
+    public void send(String node) {
         List<Ban> own = isObserver.getAsBoolean() ? List.of() : ownBans;
         byte[] text = new Skips(skips.finalSkips()).toString().getBytes(US_ASCII);
         if (own.isEmpty() && text.length == 0) {
@@ -83,7 +83,7 @@ final class PoisonProtocol {
                 network.ask(node, PeerMessage.PROGRESS, out.put(text).array());
     }
 
-    CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
         ByteBuffer in = ByteBuffer.wrap(body, 1, body.length - 1);
         for (int left = in.getInt(); left > 0; left--) {
             bans.renew(new Ban(in.getLong(), in.getLong()));
@@ -93,12 +93,12 @@ final class PoisonProtocol {
         return skips.adopt(hasJoined.getAsBoolean() ? theirs : Skips.NONE).thenApply(done -> new byte[0]);
     }
 
-    void onLinkDown(String node) {
+    public void onLinkDown(String node) {
         heard.remove(node);
     }
 
     /** Stores the group's skips before the first entry arrives. After a failure, the next notice makes up for it. */
-    void onJoined() {
+    public void onJoined() {
         heard.values()
                 .forEach(theirs ->
                         skips.adopt(theirs).exceptionally(failure -> null).join());

@@ -2,7 +2,9 @@ package io.dsfm.ratis.node.coordination;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
+import io.dsfm.ratis.node.coordination.ProgressMessage.Designated;
+import io.dsfm.ratis.node.coordination.ProgressMessage.Executed;
+import io.dsfm.ratis.node.coordination.ProgressMessage.LeaderReport;
 import io.dsfm.ratis.node.membership.FollowerTracker;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the leader's announcements on the tick thread; the rest on any thread.
  */
-final class ProgressProtocol {
+public final class ProgressProtocol {
 
     /** The last report to a leader. The same entry is reported again only in a later period. */
     private record Report(String leader, EntryId executed, int period) {}
@@ -35,7 +37,7 @@ final class ProgressProtocol {
     private @Nullable String announcedSuccessor;
     private long announcedArrivals;
 
-    ProgressProtocol(
+    public ProgressProtocol(
             ProgressSender sender,
             RaftStatus log,
             Execution execution,
@@ -50,7 +52,7 @@ final class ProgressProtocol {
         this.isAcknowledging = isAcknowledging;
     }
 
-    boolean isAcknowledging() {
+    public boolean isAcknowledging() {
         return isAcknowledging;
     }
 
@@ -58,7 +60,7 @@ final class ProgressProtocol {
      * Reports the last executed entry to the leader. A node whose division has not started reports nothing: if
      * promoted, it would count towards the quorum without voting, and could block elections.
      */
-    void reportExecuted(int period) {
+    public void reportExecuted(int period) {
         String leader = sender.isLeader() ? null : log.leaderId();
         if (leader == null || leader.equals(sender.self()) || !log.isStarted()) {
             return;
@@ -72,30 +74,30 @@ final class ProgressProtocol {
         if (isAcknowledging) {
             recovery.acknowledge(executed);
         }
-        sender.send(leader, Kind.EXECUTED, executed, 0);
+        sender.sendExecuted(leader, executed);
     }
 
-    void onExecuted(String follower, ProgressMessage report) {
-        followers.onExecuted(follower, report.entry().index(), report.isRecovering());
+    void onExecuted(String follower, Executed report) {
+        followers.onExecuted(follower, report.entry().index(), report.cannotLead());
         if (isAcknowledging) {
             execution.release().onExecutedAt(follower, report.term(), report.entry());
         }
     }
 
-    void announceWatermark(Watermark released, boolean isSlowTick) {
+    public void announceWatermark(Watermark released, boolean isSlowTick) {
         if (sender.isLeader() && (!released.equals(announcedWatermark) || isSlowTick)) {
             announcedWatermark = released;
-            sender.others().forEach(node -> sender.sendAsLeader(node, Kind.LEADER, 0));
+            sender.broadcastAsLeader((last, header) -> new LeaderReport(ProgressMessage.NO_POLL, last, header));
         }
     }
 
-    void announceSuccessor(List<String> voters, boolean isSlowTick) {
+    public void announceSuccessor(List<String> voters, boolean isSlowTick) {
         long arrivals = followers.arrivals();
         String successor = sender.isLeader() ? followers.designated().orElse(null) : null;
         boolean hasChanged = !Objects.equals(successor, announcedSuccessor) || arrivals != announcedArrivals;
         int index = successor == null ? -1 : voters.indexOf(successor);
         if (index >= 0 && (hasChanged || isSlowTick)) {
-            sender.others().forEach(node -> sender.sendAsLeader(node, Kind.DESIGNATED, index));
+            sender.broadcastAsLeader((last, header) -> new Designated(index, last, header));
         }
         announcedSuccessor = successor;
         announcedArrivals = arrivals;

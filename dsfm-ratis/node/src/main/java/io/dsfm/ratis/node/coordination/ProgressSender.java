@@ -1,15 +1,16 @@
 package io.dsfm.ratis.node.coordination;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
+import io.dsfm.ratis.node.coordination.ProgressMessage.Executed;
+import io.dsfm.ratis.node.coordination.ProgressMessage.Header;
 import io.dsfm.ratis.node.membership.Members;
-import io.dsfm.ratis.node.membership.MembershipVersion;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.List;
+import java.util.function.BiFunction;
 
 /**
  * Sends {@link ProgressMessage}s, and ensures that a leader's message carries only a term in which this node leads.
@@ -17,7 +18,7 @@ import java.util.List;
  *
  * <p>Threading: any thread; non-blocking.
  */
-final class ProgressSender {
+public final class ProgressSender {
 
     /** Returned instead of a term when this node is not the leader. */
     static final long NOT_LEADING = -1;
@@ -32,7 +33,7 @@ final class ProgressSender {
     /** The term in which this node leads or last led. */
     private volatile long ledTerm;
 
-    ProgressSender(
+    public ProgressSender(
             String self,
             Members members,
             PeerNetwork network,
@@ -51,7 +52,7 @@ final class ProgressSender {
         return self;
     }
 
-    void onLeader(long term, boolean leads) {
+    public void onLeader(long term, boolean leads) {
         if (leads) {
             ledTerm = term;
         }
@@ -59,12 +60,12 @@ final class ProgressSender {
     }
 
     /** Whether this node is a leader that is ready to serve, as last reported by Ratis. */
-    boolean isLeader() {
+    public boolean isLeader() {
         return isLeader;
     }
 
     /** Returns the current term if this node leads in it, otherwise {@link #NOT_LEADING}. */
-    long leaderTerm() {
+    public long leaderTerm() {
         long term = ledTerm;
         return isLeader && log.term() == term ? term : NOT_LEADING;
     }
@@ -74,35 +75,42 @@ final class ProgressSender {
         return members.others(self);
     }
 
-    void send(String node, Kind kind, EntryId entry, long requestId) {
-        send(node, kind, log.term(), entry, requestId);
+    /** Returns the header for a message. Read the message's entry first, so that the header is at least as new. */
+    Header header() {
+        return header(log.term());
     }
 
-    private void send(String node, Kind kind, long term, EntryId entry, long requestId) {
+    private Header header(long term) {
+        recovery.learn(execution.release().released().watermark());
+        boolean isRecovering = recovery.isRecovering();
+        return new Header(term, recovery.watermark(), isRecovering);
+    }
+
+    void send(String node, ProgressMessage message) {
+        network.tell(node, PeerMessage.PROGRESS, message.encode());
+    }
+
+    /** Reports an executed entry on the connection that brought it. */
+    void sendExecuted(String leader, EntryId entry) {
+        long term = log.term();
         recovery.learn(execution.release().released().watermark());
         // Leaders of all versions pass over a follower that reports this flag when they choose a successor.
-        boolean cannotLead = recovery.isRecovering() || kind == Kind.EXECUTED && execution.isRestoring();
-        ProgressMessage message = new ProgressMessage(kind, term, entry, recovery.watermark(), requestId, cannotLead);
-        MembershipVersion version = kind == Kind.LOG ? members.version() : null;
-        byte[] body = MembershipVersion.appendTo(message.encode(), version);
-        if (kind == Kind.EXECUTED) {
-            network.tellBack(node, PeerMessage.PROGRESS, body); // on the connection that brought the entries
-        } else {
-            send(node, body);
-        }
-    }
-
-    void send(String node, byte[] message) {
-        network.tell(node, PeerMessage.PROGRESS, message);
+        boolean cannotLead = recovery.isRecovering() || execution.isRestoring();
+        Executed report = new Executed(entry, term, recovery.watermark(), cannotLead);
+        network.tellBack(leader, PeerMessage.PROGRESS, report.encode());
     }
 
     /** Sends a message with this node's last entry, but only if this node is the leader. */
-    void sendAsLeader(String node, Kind kind, long requestId) {
+    void sendAsLeader(String node, BiFunction<EntryId, Header, ProgressMessage> message) {
         // Read the entry before the term: if a new leader has truncated the log meanwhile, the term has changed too.
         EntryId last = log.lastEntry();
         long term = leaderTerm();
         if (term != NOT_LEADING) {
-            send(node, kind, term, last, requestId);
+            send(node, message.apply(last, header(term)));
         }
+    }
+
+    void broadcastAsLeader(BiFunction<EntryId, Header, ProgressMessage> message) {
+        others().forEach(node -> sendAsLeader(node, message));
     }
 }

@@ -1,12 +1,13 @@
 package io.dsfm.ratis.node.coordination;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
+import io.dsfm.ratis.node.coordination.ProgressMessage.Header;
+import io.dsfm.ratis.node.coordination.ProgressMessage.LeaderReport;
+import io.dsfm.ratis.node.coordination.ProgressMessage.LogPoll;
+import io.dsfm.ratis.node.coordination.ProgressMessage.LogReport;
 import io.dsfm.ratis.node.membership.Members;
-import io.dsfm.ratis.node.membership.MembershipVersion;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.raft.RaftStatus;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and answers recovery polls ({@link io.dsfm.ratis.core.RecoveryPoll}). A node polls while it is recovering, to
@@ -14,45 +15,46 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: messages on any thread; {@link #tick} on the tick thread.
  */
-final class RecoveryProtocol {
+public final class RecoveryProtocol {
 
     private final ProgressSender sender;
     private final Members members;
     private final RaftStatus log;
     private final RecoveryState recovery;
 
-    RecoveryProtocol(ProgressSender sender, Members members, RaftStatus log, RecoveryState recovery) {
+    public RecoveryProtocol(ProgressSender sender, Members members, RaftStatus log, RecoveryState recovery) {
         this.sender = sender;
         this.members = members;
         this.log = log;
         this.recovery = recovery;
     }
 
-    void tick(boolean isLeaderOverdue) {
+    public void tick(boolean isLeaderOverdue) {
         if (!recovery.isRecovering() && !isLeaderOverdue) {
             recovery.endPoll();
         } else if (members.votersAnd(sender.self()).size() == 1) {
             recovery.onAlone(log.lastEntry());
         } else {
             long pollId = recovery.pollId(log.lastEntry());
-            sender.others().forEach(node -> sender.send(node, Kind.ASK, log.lastEntry(), pollId));
+            sender.others().forEach(node -> sender.send(node, new LogPoll(pollId, log.lastEntry(), sender.header())));
         }
     }
 
     void onPoll(String from, long pollId) {
-        sender.sendAsLeader(from, Kind.LEADER, pollId);
+        sender.sendAsLeader(from, (last, header) -> new LeaderReport(pollId, last, header));
         boolean counts = sender.isLeader() || members.mayHoldCovered(sender.self());
-        sender.send(from, Kind.LOG, counts ? log.lastEntry() : EntryId.NONE, pollId);
+        EntryId last = counts ? log.lastEntry() : EntryId.NONE;
+        sender.send(from, new LogReport(pollId, last, sender.header(), members.version()));
     }
 
-    void onLeader(ProgressMessage message) {
-        recovery.onLeader(
-                message.term(), message.entry().index(), message.watermark(), message.requestId(), log.term());
+    void onLeader(LeaderReport report) {
+        Header leader = report.header();
+        recovery.onLeader(leader.term(), report.last().index(), leader.watermark(), report.pollId(), log.term());
     }
 
-    void onReply(String from, ProgressMessage reply, @Nullable MembershipVersion version) {
-        if (!members.isBeyond(version)) {
-            recovery.onLogOf(from, reply.requestId(), reply.entry(), reply.watermark());
+    void onReply(String from, LogReport reply) {
+        if (!members.isBeyond(reply.version())) {
+            recovery.onLogOf(from, reply.pollId(), reply.last(), reply.header().watermark());
         }
     }
 }

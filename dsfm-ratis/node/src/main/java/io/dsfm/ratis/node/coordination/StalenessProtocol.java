@@ -1,9 +1,8 @@
 package io.dsfm.ratis.node.coordination;
 
-import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.StalenessTracker;
-import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.node.coordination.ProgressMessage.Kind;
+import io.dsfm.ratis.node.coordination.ProgressMessage.StalenessReply;
+import io.dsfm.ratis.node.coordination.ProgressMessage.StalenessRequest;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.RaftStatus;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any thread; non-blocking.
  */
-final class StalenessProtocol {
+public final class StalenessProtocol {
 
     private final ProgressSender sender;
     private final RaftStatus log;
@@ -23,10 +22,10 @@ final class StalenessProtocol {
     private final LeaderLease lease;
     private final StalenessTracker tracker = new StalenessTracker();
     private final long startNanos = System.nanoTime();
-    /** A request's id is its send time relative to this. Random, so that replies to an earlier run are recognized. */
+    /** A request's send time is relative to this. Random, so that replies to an earlier run are recognized. */
     private final long originNanos = startNanos - ThreadLocalRandom.current().nextLong(1L << 60);
 
-    StalenessProtocol(ProgressSender sender, RaftStatus log, Execution execution, LeaderLease lease) {
+    public StalenessProtocol(ProgressSender sender, RaftStatus log, Execution execution, LeaderLease lease) {
         this.sender = sender;
         this.log = log;
         this.execution = execution;
@@ -34,42 +33,37 @@ final class StalenessProtocol {
     }
 
     /** Sends a request to the leader, if there is one. */
-    void request() {
+    public void request() {
         String leader = log.leaderId();
         if (leader != null) {
-            sender.send(leader, Kind.ASK_RELEASED, EntryId.NONE, System.nanoTime() - originNanos);
+            sender.send(leader, new StalenessRequest(System.nanoTime() - originNanos, sender.header()));
         }
     }
 
     /** Replies if this node is the leader. */
-    void onRequest(String from, long requestId) {
+    void onRequest(String from, StalenessRequest request) {
         long term = sender.leaderTerm(); // first, because the commit index lags until a new leader is ready
         // Then the lease: everything released before its last renewal is committed in this leader's log.
         long leaseAgeNanos = lease.ageNanos(System.nanoTime());
         long index = Math.max(log.commitIndex(), execution.release().released().index());
         if (term != ProgressSender.NOT_LEADING && leaseAgeNanos != Long.MAX_VALUE) {
-            Watermark age = new Watermark(0, 0, leaseAgeNanos);
-            sender.send(
-                    from,
-                    new ProgressMessage(Kind.RELEASED, term, new EntryId(term, index), age, requestId, false).encode());
+            sender.send(from, new StalenessReply(request.sentNanos(), term, index, leaseAgeNanos));
         }
     }
 
-    void onReply(ProgressMessage reply) {
-        long sentNanos = originNanos + reply.requestId();
+    void onReply(StalenessReply reply) {
+        long sentNanos = originNanos + reply.sentNanos();
         if (sentNanos - startNanos < 0 || sentNanos - System.nanoTime() > 0) {
             return;
         }
-        tracker.onReply(sentNanos, reply.watermark().sequence(), reply.entry().index(), appliedIndex());
+        tracker.onReply(sentNanos, reply.leaseAgeNanos(), reply.releasedIndex(), log.appliedIndex());
     }
 
-    /** See {@link StalenessTracker#asOfNanos}. */
-    @Nullable
-    Long asOfNanos() {
-        return tracker.asOfNanos(appliedIndex());
-    }
-
-    private long appliedIndex() {
-        return log.appliedIndex();
+    /**
+     * Returns the latest {@link System#nanoTime} at which this non-voter's committed log included every released
+     * result, or null if no leader has replied yet.
+     */
+    public @Nullable Long asOfNanos() {
+        return tracker.asOfNanos(log.appliedIndex());
     }
 }

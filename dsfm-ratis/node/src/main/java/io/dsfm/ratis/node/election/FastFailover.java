@@ -73,8 +73,11 @@ public final class FastFailover {
     private record Designation(String leader, String designated) {}
 
     /** Records the leader's designated successor. */
-    public void onDesignated(String leader, String designated) {
-        designation = new Designation(leader, designated);
+    public void onDesignated(String leader, long voterIndex) {
+        List<String> known = voters.get();
+        if (voterIndex < known.size()) { // otherwise the voters are changing; the leader will repeat it
+            designation = new Designation(leader, known.get((int) voterIndex));
+        }
     }
 
     /** Called when a node's process has exited. */

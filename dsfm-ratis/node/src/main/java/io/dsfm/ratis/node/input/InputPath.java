@@ -5,10 +5,8 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.Requests;
 import io.dsfm.ratis.gateway.SubmitReader;
@@ -31,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches inputs into log entries on the leader. Everything that arrives while earlier entries are in flight goes into
  * the next entry, so batches grow with the load; see {@link Pipeline}. The leader's own inputs go first in an
- * entry: see {@link VersionBarrier}, {@link TimerTrigger} and {@link Checkpoints}.
+ * entry: see {@link VersionBarrier} and {@link LeaderInputs}.
  *
  * <p>Threading: any thread offers inputs and then calls {@link #drain}, which appends inline unless another thread
  * already is (see {@link DutyThread}). The background thread appends due timers, and inputs that had to wait for room.
@@ -50,11 +48,9 @@ public final class InputPath {
     /** How long shutdown waits for an append that is blocked on the disk. */
     private static final long STOP_NANOS = 10_000_000_000L;
 
-    private final Settings settings;
-    private final KeyLimits keyLimits;
+    private final LeaderInputs leaderInputs;
     private final LogWriter log;
     private final ExecutionView execution;
-    private final LongSupplier logTime;
     private final LongSupplier nanoClock;
     private final Supplier<Refusal> refusals;
     private final InputPathMetrics metrics;
@@ -62,9 +58,6 @@ public final class InputPath {
 
     private final VersionBarrier versions;
     private final TimerTrigger timers;
-    private final Checkpoints checkpoints;
-    private final InFlightInput settingsChange = new InFlightInput();
-    private final InFlightInput keyLimitsChange = new InFlightInput();
     private final BooleanSupplier hasInputs = this::hasInputs;
 
     private final InputQueue waiting;
@@ -81,35 +74,27 @@ public final class InputPath {
     /**
      * Creates the input path without starting it.
      *
-     * @param settings appended to the log whenever they differ from the replicated settings
-     * @param keyLimits likewise, but only in a group that uses idempotency keys
-     * @param logTime the timestamp for entries, in nanoseconds since the epoch
      * @param nanoClock a monotonic clock
      * @param refusals explains to a client why its input was refused
      */
     public InputPath(
             NodeConfig.Limits limits,
-            Settings settings,
-            KeyLimits keyLimits,
+            LeaderInputs leaderInputs,
             LogWriter log,
             ExecutionView execution,
-            LongSupplier logTime,
             LongSupplier nanoClock,
             Supplier<Refusal> refusals,
             MetricRegistry registry,
             Fatal fatal) {
         this.pipeline = new Pipeline(limits.entriesInFlight());
         this.nanoClock = nanoClock;
-        this.settings = settings;
-        this.keyLimits = keyLimits;
+        this.leaderInputs = leaderInputs;
         this.log = log;
         this.execution = execution;
-        this.logTime = logTime;
         this.refusals = refusals;
         this.metrics = new InputPathMetrics(registry);
         this.versions = new VersionBarrier(execution, nanoClock);
-        this.timers = new TimerTrigger(execution, logTime);
-        this.checkpoints = new Checkpoints(nanoClock);
+        this.timers = leaderInputs.timers();
         this.waiting = new InputQueue(limits);
         this.duty = new DutyThread(
                 "input-path",
@@ -239,9 +224,9 @@ public final class InputPath {
         if (!versions.tryPass(own, log.term(), hasInputs)) {
             return false;
         }
-        addLeaderInputs(own, hasClientInputs);
+        leaderInputs.addDue(own, hasClientInputs);
         WaitingEntry clients = hasClientInputs ? waiting.poll() : null;
-        addKeyLimits(own, clients != null && clients.hasKey());
+        leaderInputs.addKeyLimits(own, clients != null && clients.hasKey());
         if (own.isEmpty() && clients == null) {
             return false;
         }
@@ -293,31 +278,9 @@ public final class InputPath {
         return execution.lastIndex() == 0 || hasWaiting() || timers.isDue(execution.progress());
     }
 
-    private void addLeaderInputs(List<Input> own, boolean hasClientInputs) {
-        Progress reached = execution.progress();
-        if ((reached.index() == 0 || !reached.settings().equals(settings))
-                && settingsChange.tryBegin(reached.index())) {
-            own.add(new Input.ChangeSettings(settings));
-        }
-        timers.addIfDue(own, reached);
-        if (!own.isEmpty() || hasClientInputs) { // a checkpoint never gets an entry of its own
-            checkpoints.addIfDue(own, execution.released());
-        }
-    }
-
-    /** Puts the limits ahead of the waiting inputs. A log without keys gets none, so that older versions can read it. */
-    private void addKeyLimits(List<Input> own, boolean entryHasKey) {
-        Progress reached = execution.progress();
-        if ((entryHasKey || reached.keys().isUsed())
-                && !reached.keys().limits().equals(keyLimits)
-                && keyLimitsChange.tryBegin(reached.index())) {
-            own.add(new Input.ChangeKeyLimits(keyLimits));
-        }
-    }
-
     /** Appends an entry with the leader's own inputs, followed by those of clients. */
     private CompletableFuture<LogWriter.Appended> append(List<Input> own, @Nullable WaitingEntry clients) {
-        lastTimestampNanos = Math.max(lastTimestampNanos, logTime.getAsLong());
+        lastTimestampNanos = leaderInputs.nextTimestampNanos(lastTimestampNanos);
         byte[] entry = encode(own, clients);
         metrics.onEntry(inputs(own, clients), entry.length);
         boolean isUrgent = clients != null && clients.isUrgent();
@@ -365,19 +328,7 @@ public final class InputPath {
         if (appended.fate() == LogWriter.Fate.REFUSED && senders != null) {
             senders.refuse(entry, own.size(), refusals.get());
         }
-        boolean mayBeDueAgain = false;
-        for (int i = 0; i < own.size(); i++) {
-            Input input = own.get(i);
-            if (input instanceof Input.FireTimers) {
-                timers.onAppended(appended.index());
-                mayBeDueAgain = true;
-            } else if (input instanceof Input.ChangeSettings) {
-                settingsChange.end(appended.index());
-                mayBeDueAgain = true;
-            } else if (input instanceof Input.ChangeKeyLimits) {
-                keyLimitsChange.end(appended.index());
-            }
-        }
+        boolean mayBeDueAgain = leaderInputs.onAppended(own, appended.index());
         inFlight.decrementAndGet();
         if (mayBeDueAgain || appended.fate() != LogWriter.Fate.COMMITTED || mayAppend()) {
             duty.signal();

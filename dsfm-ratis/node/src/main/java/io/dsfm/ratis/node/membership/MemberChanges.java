@@ -93,6 +93,15 @@ public final class MemberChanges {
         this.executor = executor;
     }
 
+    /** Returns the other members, and the node that is being added. */
+    public List<String> othersAndNewcomer() {
+        List<String> others = members.others(self);
+        String newcomer = adding().orElse(null);
+        return newcomer == null || others.contains(newcomer)
+                ? others
+                : Stream.concat(others.stream(), Stream.of(newcomer)).toList();
+    }
+
     /** Whether the voters are changing, in which case only committed results are released. */
     public boolean areVotersChanging() {
         return tracker.areVotersChanging();
@@ -203,7 +212,7 @@ public final class MemberChanges {
     /** Completes once the leader reaches the node at its new address, as evidence that other nodes will too. */
     private CompletableFuture<Void> awaitReached(Member moved, long deadlineNanos) {
         InetSocketAddress found = moved.node().equals(self)
-                ? MembershipTracker.address(ownAddress)
+                ? MembershipPublisher.address(ownAddress)
                 : network.reachedAt(moved.node()).orElse(null);
         // A failing DNS lookup is slow, so run it on the common pool.
         return CompletableFuture.supplyAsync(() -> isSame(moved.raftAddress(), found))

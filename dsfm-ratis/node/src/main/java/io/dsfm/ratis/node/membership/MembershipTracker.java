@@ -1,38 +1,29 @@
 package io.dsfm.ratis.node.membership;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.node.join.JoinCoordinator;
-import io.dsfm.ratis.node.recovery.RecoveryState;
-import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.peer.PeerNetwork;
-import io.dsfm.ratis.raft.LeaderLease;
+import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.Membership;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftStatus;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Follows the configuration entries in the log and updates every part of the node that counts or contacts members.
+ * Follows the configuration entries in the log, and decides when to suspend coverage and to disable elections.
  *
  * <p>Threading: any thread; synchronized. Writes a small file when the members change.
  *
@@ -44,20 +35,12 @@ public final class MembershipTracker {
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipTracker.class);
 
-    /** The parts of the node that depend on the members. */
-    public record Dependents(
-            PeerNetwork network,
-            Execution execution,
-            RecoveryState recovery,
-            LeaderLease lease,
-            FollowerTracker followers,
-            MembershipListener events) {}
-
     private final String self;
     private final Path directory;
     private final Members members;
     private final Raft log;
-    private final Dependents dependents;
+    private final MembershipPublisher publisher;
+    private final ReleaseAgent release;
     private final JoinCoordinator join;
     private final RateLimitedWarning warning = new RateLimitedWarning();
     /** The voters from which coverage is computed. */
@@ -74,7 +57,6 @@ public final class MembershipTracker {
     /** Nodes that this node has tried to add and that are not members. */
     private final Set<String> tried = new HashSet<>();
 
-    private Map<String, List<InetSocketAddress>> reached = Map.of();
     private @Nullable MemberList stored;
     /** Whether the log has listed this node as a member during this run, even if a later entry removes it. */
     private boolean isKnownAsMember;
@@ -84,18 +66,25 @@ public final class MembershipTracker {
     private @Nullable Membership settled;
 
     public MembershipTracker(
-            NodeConfig config, Path directory, Members members, Raft log, Dependents dependents, JoinCoordinator join) {
+            NodeConfig config,
+            Path directory,
+            Members members,
+            Raft log,
+            MembershipPublisher publisher,
+            ReleaseAgent release,
+            JoinCoordinator join) {
         this.join = join;
         this.shouldCampaign = !join.isRejoining(); // as Ratis is started
         this.self = config.node();
         this.directory = directory;
         this.members = members;
         this.log = log;
-        this.dependents = dependents;
+        this.publisher = publisher;
+        this.release = release;
         this.counted = sorted(members.voters());
         this.stored = members.persisted();
-        publishAddresses();
-        publishVoters();
+        publisher.publishAddresses(newcomer);
+        publisher.publishVoters();
     }
 
     private static List<String> sorted(List<String> nodes) {
@@ -142,10 +131,9 @@ public final class MembershipTracker {
                     list.observers().stream().map(Member::node).toList(),
                     list.index());
             tried.removeIf(members::contains);
-            publishVoters();
-            dependents.events().onMembersChanged();
+            publisher.onMembersChanged();
         }
-        publishAddresses();
+        publisher.publishAddresses(newcomer);
         List<String> voters = sorted(list.voterIds());
         boolean isInForce = configuration.areInForce();
         if (isChangingVoters || configuration.areVotersChanging() || !isInForce && !voters.equals(counted)) {
@@ -153,7 +141,7 @@ public final class MembershipTracker {
         } else if (!isCounting || !voters.equals(counted)) {
             isCounting = true;
             counted = voters;
-            dependents.execution().release().onVoters(voters, voters.indexOf(self));
+            release.onVoters(voters, voters.indexOf(self));
         }
         if (isInForce && configuration.areFromLog()) {
             persist(list);
@@ -169,7 +157,7 @@ public final class MembershipTracker {
     private void stopCounting() {
         if (isCounting) {
             isCounting = false;
-            stopped = dependents.execution().release().onVotersChange();
+            stopped = release.onVotersChange();
         }
     }
 
@@ -240,40 +228,6 @@ public final class MembershipTracker {
     /** Whether coverage is suspended for a change of voters, so that only committed results are released. */
     synchronized boolean areVotersChanging() {
         return !isCounting;
-    }
-
-    private void publishVoters() {
-        List<String> voters = members.voters();
-        dependents.recovery().onVoters(members.votersAnd(self), self);
-        dependents.followers().onVoters(voters);
-        Set<String> others = new HashSet<>(voters);
-        others.remove(self);
-        dependents.lease().onVoters(others);
-    }
-
-    /** Updates the network's peers. The network uses the configuration as long as there is no other source. */
-    private void publishAddresses() {
-        Map<String, List<InetSocketAddress>> others = new LinkedHashMap<>();
-        Stream.concat(Stream.ofNullable(newcomer), members.allKnown())
-                .filter(member -> !member.node().equals(self))
-                .filter(member -> members.contains(member.node()) || member.equals(newcomer))
-                .forEach(member -> {
-                    List<InetSocketAddress> known = others.computeIfAbsent(member.node(), node -> new ArrayList<>());
-                    InetSocketAddress address = address(member.raftAddress());
-                    if (!known.contains(address)) {
-                        known.add(address);
-                    }
-                });
-        boolean hasChanged = newcomer != null || !members.usesConfigurationOnly() || !reached.isEmpty();
-        if (hasChanged && !others.equals(reached)) {
-            reached = others;
-            dependents.network().onMembers(others);
-        }
-    }
-
-    /** Returns an unresolved address, so that each connection looks it up again: a host name may change its IP. */
-    public static InetSocketAddress address(HostPort there) {
-        return InetSocketAddress.createUnresolved(there.host(), there.port());
     }
 
     private void persist(MemberList list) {

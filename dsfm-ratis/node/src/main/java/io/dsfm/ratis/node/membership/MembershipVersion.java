@@ -3,7 +3,6 @@ package io.dsfm.ratis.node.membership;
 import io.dsfm.statemachine.Digest64;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -69,10 +68,5 @@ public record MembershipVersion(long index, long digest, long inForce) {
         }
         ByteBuffer version = ByteBuffer.wrap(body, messageBytes, BYTES);
         return new MembershipVersion(version.getLong(), version.getLong(), version.getLong());
-    }
-
-    /** Strips the version from a message. */
-    public static byte[] strip(byte[] body, int messageBytes) {
-        return body.length == messageBytes + BYTES ? Arrays.copyOf(body, messageBytes) : body;
     }
 }

@@ -16,11 +16,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,11 +36,7 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
 
     private static final Logger LOG = LoggerFactory.getLogger(AcceptedPeer.class);
 
-    private final String group;
-    private final String self;
-    private final String membersDigest;
-    private final Supplier<Introduction> introduction;
-    private final Set<String> others;
+    private final HelloCheck check;
     private final PeerReceiver receiver;
     private final @Nullable NodeTls tls;
     private final RateLimitedWarning warning;
@@ -56,20 +50,12 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
     private long groupId = Introduction.NONE;
 
     AcceptedPeer(
-            String group,
-            String self,
-            String membersDigest,
-            Supplier<Introduction> introduction,
-            Set<String> others,
+            HelloCheck check,
             PeerReceiver receiver,
             @Nullable NodeTls tls,
             RateLimitedWarning warning,
             BiConsumer<Hello, AcceptedPeer> onWelcome) {
-        this.group = group;
-        this.self = self;
-        this.membersDigest = membersDigest;
-        this.introduction = introduction;
-        this.others = others;
+        this.check = check;
         this.receiver = receiver;
         this.tls = tls;
         this.warning = warning;
@@ -114,19 +100,9 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         if (tls != null) {
             tls.requireNode(channel, hello.from());
         }
-        if (hello.group().equals(group)) {
-            groupId = introduction.get().identity().getAsLong();
-            if (hello.identity() != Introduction.NONE) {
-                receiver.onData(hello.from());
-                if (hello.to().equals(self)) {
-                    introduction.get().claims().onClaim(hello.from(), hello.identity(), hello.claim());
-                }
-            }
-        }
-        HelloCheck.require(
-                hello,
-                HelloCheck.hello(new Hello(group, self, hello.from(), membersDigest), introduction.get()),
-                others);
+        groupId = check.groupIdFor(hello);
+        check.reportData(hello, receiver);
+        check.require(hello);
         from = hello.from();
         // The peer sends nothing before WELCOME, so the old decoder has no buffered bytes.
         channel.pipeline().replace(HelloDecoder.class, "frames", Frame.decoder(Frame.LENGTH_MAX));

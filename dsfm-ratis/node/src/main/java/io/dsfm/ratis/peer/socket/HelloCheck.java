@@ -1,28 +1,38 @@
 package io.dsfm.ratis.peer.socket;
 
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.peer.PeerReceiver;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Checks whether a peer's hello is compatible with this node. A rejection has the same text on both nodes and in both
  * directions, so that each node logs it once per peer.
  */
-final class HelloCheck {
+record HelloCheck(
+        String group, String self, String membersDigest, Supplier<Introduction> introduction, Set<String> others) {
 
-    private HelloCheck() {}
+    /** Returns this node's group id if the peer names the same group, otherwise {@link Introduction#NONE}. */
+    long groupIdFor(Hello received) {
+        return received.group().equals(group) ? introduction.get().identity().getAsLong() : Introduction.NONE;
+    }
 
-    /**
-     * Checks a hello.
-     *
-     * @param received the peer's hello
-     * @param own the hello that this node would send to the peer
-     * @param others the other members known to this node
-     * @throws IOException with the reason, if the nodes are incompatible
-     */
-    static void require(Hello received, Hello own, Set<String> others) throws IOException {
+    /** Reports a peer that has data for a group of this name, even if it is incompatible. */
+    void reportData(Hello received, PeerReceiver receiver) {
+        if (received.group().equals(group) && received.identity() != Introduction.NONE) {
+            receiver.onData(received.from());
+            if (received.to().equals(self)) {
+                introduction.get().claims().onClaim(received.from(), received.identity(), received.claim());
+            }
+        }
+    }
+
+    /** Throws an exception with the reason if the nodes are incompatible. */
+    void require(Hello received) throws IOException {
+        Hello own = hello(new Hello(group, self, received.from(), membersDigest), introduction.get());
         if (!received.group().equals(own.group()) || !received.to().equals(own.from())) {
             throw new IOException("wrong group or node; 'members' must be the same in every node's configuration:"
                     + " found group=" + received.group() + ", from=" + received.from() + ", to=" + received.to()

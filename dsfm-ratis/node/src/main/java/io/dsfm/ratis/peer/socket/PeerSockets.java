@@ -221,18 +221,11 @@ public final class PeerSockets implements PeerNetwork {
                         if (tls != null) {
                             tls.accepting(channel, PeerSockets::needsTls);
                         }
+                        HelloCheck check =
+                                new HelloCheck(group, self, membersDigest, () -> introduction, links.keySet());
                         channel.pipeline()
                                 .addLast(new HelloDecoder())
-                                .addLast(new AcceptedPeer(
-                                        group,
-                                        self,
-                                        membersDigest,
-                                        () -> introduction,
-                                        links.keySet(),
-                                        receiver,
-                                        tls,
-                                        warning,
-                                        PeerSockets.this::onWelcome));
+                                .addLast(new AcceptedPeer(check, receiver, tls, warning, PeerSockets.this::onWelcome));
                     }
                 })
                 .bind(bind)

@@ -453,44 +453,43 @@ final class InputPathTest implements LogWriter {
     }
 
     private InputPath path() {
+        ExecutionView view = new ExecutionView() {
+            @Override
+            public void onAppendEnded() {
+                ended++;
+            }
+
+            @Override
+            public Progress progress() {
+                afterProgress.run();
+                return mostAdvanced;
+            }
+
+            @Override
+            public Released released() {
+                return released;
+            }
+
+            @Override
+            public long lastIndex() {
+                return lastIndex;
+            }
+
+            @Override
+            public @Nullable Progress executedAll() {
+                return level;
+            }
+
+            @Override
+            public long releasableIndex() {
+                return releasableIndex;
+            }
+        };
         return new InputPath(
                 limits,
-                Settings.INITIAL,
-                keyLimits,
+                new LeaderInputs(Settings.INITIAL, keyLimits, view, () -> logTime, () -> nanos),
                 this,
-                new ExecutionView() {
-                    @Override
-                    public void onAppendEnded() {
-                        ended++;
-                    }
-
-                    @Override
-                    public Progress progress() {
-                        afterProgress.run();
-                        return mostAdvanced;
-                    }
-
-                    @Override
-                    public Released released() {
-                        return released;
-                    }
-
-                    @Override
-                    public long lastIndex() {
-                        return lastIndex;
-                    }
-
-                    @Override
-                    public @Nullable Progress executedAll() {
-                        return level;
-                    }
-
-                    @Override
-                    public long releasableIndex() {
-                        return releasableIndex;
-                    }
-                },
-                () -> logTime,
+                view,
                 () -> nanos,
                 Refusal::getDefaultInstance,
                 new MetricRegistry(),

@@ -45,7 +45,6 @@ final class MembershipVersionTest {
         byte[] marked = MembershipVersion.appendTo(message, OLD);
 
         assertThat(MembershipVersion.find(marked, 3)).isEqualTo(OLD);
-        assertThat(MembershipVersion.strip(marked, 3)).isEqualTo(message);
         assertThat(MembershipVersion.appendTo(message, null)).isEqualTo(message);
         assertThat(MembershipVersion.find(message, 3)).isNull();
     }

@@ -154,11 +154,7 @@ final class AcceptedPeerTest {
         EmbeddedChannel channel = new EmbeddedChannel(
                 new HelloDecoder(),
                 new AcceptedPeer(
-                        "g",
-                        self,
-                        "same",
-                        () -> own,
-                        Set.of(other),
+                        new HelloCheck("g", self, "same", () -> own, Set.of(other)),
                         new Silent(),
                         null,
                         new RateLimitedWarning(),

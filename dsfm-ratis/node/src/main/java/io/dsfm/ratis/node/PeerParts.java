@@ -1,0 +1,137 @@
+package io.dsfm.ratis.node;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.node.coordination.CatchUpProtocol;
+import io.dsfm.ratis.node.coordination.FallbackProtocol;
+import io.dsfm.ratis.node.coordination.JoinAgent;
+import io.dsfm.ratis.node.coordination.JoinProtocol;
+import io.dsfm.ratis.node.coordination.PoisonProtocol;
+import io.dsfm.ratis.node.coordination.ProgressAdapter;
+import io.dsfm.ratis.node.coordination.ProgressProtocol;
+import io.dsfm.ratis.node.coordination.ProgressSender;
+import io.dsfm.ratis.node.coordination.RecoveryProtocol;
+import io.dsfm.ratis.node.coordination.RemovalProtocol;
+import io.dsfm.ratis.node.coordination.RoleSampler;
+import io.dsfm.ratis.node.coordination.StalenessProtocol;
+import io.dsfm.ratis.node.coordination.Ticker;
+import io.dsfm.ratis.node.election.DivisionMonitor;
+import io.dsfm.ratis.node.election.FastFailover;
+import io.dsfm.ratis.node.election.LogProbe;
+import io.dsfm.ratis.node.election.VoteGuard;
+import io.dsfm.ratis.node.join.JoinCoordinator;
+import io.dsfm.ratis.node.join.Rivals;
+import io.dsfm.ratis.node.membership.FollowerTracker;
+import io.dsfm.ratis.node.membership.MemberChanges;
+import io.dsfm.ratis.node.membership.Members;
+import io.dsfm.ratis.node.membership.MembershipPublisher;
+import io.dsfm.ratis.node.membership.MembershipTracker;
+import io.dsfm.ratis.node.recovery.RecoveryState;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.node.snapshot.schedule.SnapshotProtocol;
+import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.raft.AppendGate;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.thread.Fatal;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BooleanSupplier;
+
+/** Assembles the components for membership, elections, joining and recovery, which {@link PeerEvents} drives. */
+final class PeerParts {
+
+    final AppendGate appendGate = new AppendGate();
+    final FollowerTracker followers = new FollowerTracker();
+    final MembershipTracker membership;
+    final MemberChanges changes;
+    final FastFailover failover;
+    final VoteGuard guard;
+    final ProgressSender sender;
+    final ProgressProtocol progress;
+    final RecoveryProtocol recoveryPolls;
+    final JoinProtocol joinPolls;
+    final StalenessProtocol staleness;
+    final CatchUpProtocol catchUp;
+    final RemovalProtocol removal;
+    final ProgressAdapter adapter;
+    final Rivals rivals;
+    final SnapshotProtocol snapshotPolls;
+    final FallbackProtocol fallbacks;
+    final PoisonProtocol poison;
+    final JoinAgent joinAgent;
+    final RoleSampler roles;
+    final Ticker ticker;
+
+    private final ScheduledExecutorService executor =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("peering"));
+
+    /** Creates the components, once {@code parts} has those for storage and execution. */
+    PeerParts(NodeParts parts, StoredState stored, BooleanSupplier hasLease, Runnable onRemoved, Fatal fatal) {
+        NodeConfig config = stored.config();
+        String node = config.node();
+        Path directory = stored.directory();
+        Members members = stored.members();
+        RecoveryState recovery = stored.recovery();
+        JoinCoordinator join = stored.join();
+        PeerNetwork network = parts.surroundings.network();
+        Raft log = parts.log;
+        Execution execution = parts.execution;
+
+        followers.expect(members.others(node));
+        MembershipPublisher publisher = new MembershipPublisher(
+                node, members, network, recovery, parts.lease, followers, parts.ports::onMembersChanged);
+        membership = new MembershipTracker(config, directory, members, log, publisher, execution.release(), join);
+        changes = new MemberChanges(
+                config.self(), members, membership, followers, network, join::excludesLegacyNodes, log, executor);
+
+        failover = new FastFailover(
+                node, members::voters, log, new LogProbe(network, log.elections()), this::isFitToLead, executor, fatal);
+        DivisionMonitor division =
+                new DivisionMonitor(config, members, membership, log, Ticker.TICK_MILLIS, onRemoved, fatal);
+        guard = new VoteGuard(node, members, recovery, stored.votes(), log, execution, division, failover);
+
+        sender = new ProgressSender(node, members, network, log, execution, recovery);
+        boolean isAcknowledging = ReleaseRules.level(config) != ReleaseLevel.COMMITTED;
+        progress = new ProgressProtocol(sender, log, execution, recovery, followers, isAcknowledging);
+        recoveryPolls = new RecoveryProtocol(sender, members, log, recovery);
+        // Only a leader with a lease can be sure that no other leader has promoted the node.
+        joinPolls = new JoinProtocol(
+                sender, join, recovery, members, log, other -> membership.isNew(other) && hasLease.getAsBoolean());
+        staleness = new StalenessProtocol(sender, log, execution, parts.lease);
+        catchUp = new CatchUpProtocol(
+                sender, log, execution, parts.lease, config.timeouts().electionMax());
+        removal = new RemovalProtocol(sender, members, membership, division, hasLease);
+        adapter = new ProgressAdapter(progress, recoveryPolls, catchUp, removal, staleness, joinPolls, failover);
+
+        rivals = new Rivals(config, directory, members::contains, () -> catchUp.leaderId() != null, fatal);
+        snapshotPolls = new SnapshotProtocol(network, log, execution, parts.snapshots, followers);
+        fallbacks = new FallbackProtocol(node, members, network, log, execution);
+        execution.release().fallbacks().connect(fallbacks);
+        poison = new PoisonProtocol(
+                network,
+                execution,
+                parts.skips,
+                join::isParticipating,
+                () -> members.list().isObserver(node));
+
+        joinAgent = new JoinAgent(node, join, log, guard, network, execution, rivals);
+        roles = new RoleSampler(config.self(), members, join, recovery, execution, log);
+        ticker = new Ticker(executor, division, fatal);
+        if (join.isParticipating()) {
+            appendGate.open();
+        }
+    }
+
+    boolean isFitToLead() {
+        return guard.isFitToLead();
+    }
+
+    void close() {
+        executor.shutdownNow();
+        snapshotPolls.close();
+        guard.close();
+    }
+}
