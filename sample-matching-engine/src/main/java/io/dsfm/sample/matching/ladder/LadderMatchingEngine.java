@@ -25,7 +25,7 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
     private final int maxRestingOrders;
     private final CommandDecoder command = new CommandDecoder();
     private final ResultPublisher results = new ResultPublisher(command);
-    private final State state = new State();
+    final State state = new State();
     private final Effects effects = new Effects(state, results);
     private final Matcher matcher = new Matcher(state, results, effects);
     private final Triggers triggers = new Triggers(state, results, effects, matcher);
@@ -179,10 +179,5 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
     @Override
     public void forgetBefore(long point) {
         state.forgetBefore(point);
-    }
-
-    /** Walks the whole state and throws if an invariant is broken. */
-    void validate() {
-        new Validation(state).validate();
     }
 }

@@ -62,16 +62,8 @@ final class OrderRecords {
         return extension == RecordPool.NONE ? 0 : extensions.get(extension, word);
     }
 
-    boolean isExtended(int order) {
-        return upper(orders.get(order, PLACE)) != RecordPool.NONE;
-    }
-
     long leftLots(int order) {
         return (int) orders.get(order, LOTS);
-    }
-
-    int flags(int order) {
-        return flags(orders.get(order, LOTS));
     }
 
     private static int flags(long lots) {

@@ -20,9 +20,9 @@ final class Orders {
     private final ResultPublisher results;
     private final FeedRecorder feed;
     /** For lookups only. Iteration order must never affect a result. */
-    private final Map<OrderKey, Order> byKey = new HashMap<>();
+    final Map<OrderKey, Order> byKey = new HashMap<>();
 
-    private final Map<Long, Order> byTimer = new HashMap<>();
+    final Map<Long, Order> byTimer = new HashMap<>();
     private long placings;
 
     Orders(StateDigest digest, ResultPublisher results, FeedRecorder feed) {
@@ -145,22 +145,5 @@ final class Orders {
     void publishCancelled(Order order, CancelReason reason, long takenLots, long leftLots) {
         results.order(order.key.clientId(), order.key.orderId(), order.book.symbolId, order.side)
                 .cancelled(reason, takenLots, leftLots);
-    }
-
-    /** Throws unless the maps hold exactly the orders that are in the books. */
-    void validate(Iterable<Order> inBooks) {
-        int walked = 0;
-        int timers = 0;
-        for (Order order : inBooks) {
-            Validation.check(byKey.get(order.key) == order, "an order cannot be looked up", order.key);
-            walked++;
-            if (order.hasDeadline()) {
-                Validation.check(
-                        byTimer.get(order.timerId) == order, "a timer does not map to its order", order.timerId);
-                timers++;
-            }
-        }
-        Validation.check(walked == byKey.size(), "an indexed order is not in any book", byKey.size());
-        Validation.check(timers == byTimer.size(), "a timer has no order", byTimer.size());
     }
 }

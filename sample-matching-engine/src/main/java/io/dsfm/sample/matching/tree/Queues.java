@@ -31,7 +31,7 @@ final class Queues {
         return new Queues(Comparator.naturalOrder());
     }
 
-    private static long priceTicks(Order order) {
+    static long priceTicks(Order order) {
         return order.isWaiting() ? order.stopPriceTicks : order.priceTicks;
     }
 
@@ -108,28 +108,5 @@ final class Queues {
             depth.add(level.summary());
         }
         return depth;
-    }
-
-    /** Checks all levels and returns their orders. */
-    List<Order> validate() {
-        List<Order> walked = new ArrayList<>();
-        levels.forEach((priceTicks, level) -> {
-            Validation.check(!level.isEmpty(), "an empty level is in the book", priceTicks);
-            long lastArrival = 0;
-            long shownLots = 0;
-            int before = walked.size();
-            for (Order order : level) {
-                Validation.check(order.level == level, "an order points to the wrong level", order.key);
-                Validation.check(priceTicks(order) == priceTicks, "an order is at the wrong price", order.key);
-                Validation.check(order.arrival > lastArrival, "an order violates time priority", order.key);
-                lastArrival = order.arrival;
-                shownLots += order.shownLots;
-                walked.add(order);
-            }
-            Answer.Level kept = new Answer.Level(priceTicks, shownLots, walked.size() - before);
-            Validation.check(level.summary().equals(kept), "a level was miscounted", priceTicks);
-        });
-        Validation.check(walked.size() == orders, "orders were miscounted", orders + ", walked=" + walked.size());
-        return walked;
     }
 }

@@ -44,8 +44,8 @@ final class TreeMatchingEngine implements StateMachine {
     private final ResultPublisher results = new ResultPublisher(command);
     private final StateDigest digest = new StateDigest();
     private final FeedRecorder feed = new FeedRecorder();
-    private final TreeMap<Integer, Book> books = new TreeMap<>();
-    private final Orders orders = new Orders(digest, results, feed);
+    final TreeMap<Integer, Book> books = new TreeMap<>();
+    final Orders orders = new Orders(digest, results, feed);
     private final Matcher matcher = new Matcher(orders, digest, results);
     private final Checks checks;
     private long acceptedOrders;
@@ -297,7 +297,7 @@ final class TreeMatchingEngine implements StateMachine {
                 .encode();
     }
 
-    private Counters counters() {
+    Counters counters() {
         return new Counters(
                 books.size(), orders.count(), acceptedOrders, matcher.trades, matcher.tradedLots, orders.placings());
     }
@@ -334,10 +334,5 @@ final class TreeMatchingEngine implements StateMachine {
     @Override
     public long digest() {
         return digest.value(counters());
-    }
-
-    /** Walks the whole state and throws if an invariant is broken. */
-    void validate() {
-        Validation.validate(books.values(), orders, digest, counters());
     }
 }

@@ -30,7 +30,7 @@ class AllCommandsRevertTest {
             feed(commands, random.nextInt(40));
             if (random.nextInt(3) > 0) {
                 machine.revertTo(round);
-                machine.validate();
+                Validation.validate(machine);
                 assertThat(machine.digest())
                         .as("seed %s, round %s", seed, round)
                         .isEqualTo(digest);
@@ -49,7 +49,7 @@ class AllCommandsRevertTest {
                 engine.fireOne(nowNanos);
             }
             engine.execute(commands.client(), commands.next(nowNanos).encode(), nowNanos);
-            machine.validate();
+            Validation.validate(machine);
         }
     }
 }

@@ -38,7 +38,7 @@ class EmptiedLevelsTest {
         for (long ticks = 1; ticks <= 3 * Levels.MAX_EMPTIED; ticks++) {
             place(ticks);
             cancel(ticks);
-            machine.validate();
+            Validation.validate(machine);
         }
         assertOnlyBestIsShown();
     }
@@ -53,10 +53,10 @@ class EmptiedLevelsTest {
 
         cancel(BEST);
 
-        machine.validate();
+        Validation.validate(machine);
         assertThat(engine.depth(SYMBOL, 10).bids()).containsExactly(new Answer.Level(1, 1, 1));
         cancel(1);
-        machine.validate();
+        Validation.validate(machine);
         assertThat(engine.depth(SYMBOL, 10).bids()).isEmpty();
     }
 
@@ -71,7 +71,7 @@ class EmptiedLevelsTest {
 
         engine.execute(CLIENT, new Replace(500, 1, 1));
 
-        machine.validate();
+        Validation.validate(machine);
         assertThat(engine.depth(SYMBOL, 10).bids())
                 .containsExactly(new Answer.Level(BEST_TICKS, 1, 1), new Answer.Level(1, 1, 1));
     }
@@ -83,7 +83,7 @@ class EmptiedLevelsTest {
 
         place(3);
 
-        machine.validate();
+        Validation.validate(machine);
         assertThat(engine.depth(SYMBOL, 10).bids())
                 .containsExactly(new Answer.Level(BEST_TICKS, 1, 1), new Answer.Level(3, 1, 1));
     }
@@ -115,7 +115,7 @@ class EmptiedLevelsTest {
 
         machine.revertTo(1);
 
-        machine.validate();
+        Validation.validate(machine);
         assertThat(engine.digest()).isEqualTo(digest);
         assertThat(engine.snapshot()).isEqualTo(snapshot);
     }
@@ -134,7 +134,7 @@ class EmptiedLevelsTest {
         for (long ticks = 1_001; ticks <= 1_000 + Levels.MAX_EMPTIED; ticks++) {
             place(ticks);
             cancel(ticks);
-            machine.validate();
+            Validation.validate(machine);
         }
         assertOnlyBestIsShown();
     }

@@ -24,7 +24,7 @@ class LadderMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((LadderMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -45,7 +45,7 @@ class LadderMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((LadderMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -58,7 +58,7 @@ class LadderMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((LadderMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -71,7 +71,7 @@ class LadderMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((LadderMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -84,7 +84,7 @@ class LadderMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((LadderMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -97,7 +97,7 @@ class LadderMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((LadderMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 }

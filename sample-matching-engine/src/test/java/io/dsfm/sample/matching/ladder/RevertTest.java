@@ -111,7 +111,7 @@ class RevertTest {
     }
 
     private void assertStateOf(Point point) {
-        machine.validate();
+        Validation.validate(machine);
         assertThat(engine.digest()).as("seed %s", SEED).isEqualTo(point.digest());
         assertThat(engine.snapshot()).as("seed %s", SEED).isEqualTo(point.snapshot());
     }

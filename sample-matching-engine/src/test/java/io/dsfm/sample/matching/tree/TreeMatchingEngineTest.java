@@ -24,7 +24,7 @@ class TreeMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((TreeMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -45,7 +45,7 @@ class TreeMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((TreeMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -58,7 +58,7 @@ class TreeMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((TreeMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -71,7 +71,7 @@ class TreeMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((TreeMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -84,7 +84,7 @@ class TreeMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((TreeMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 
@@ -97,7 +97,7 @@ class TreeMatchingEngineTest {
 
         @Override
         protected void validate(StateMachine machine) {
-            ((TreeMatchingEngine) machine).validate();
+            Validation.validate(machine);
         }
     }
 }

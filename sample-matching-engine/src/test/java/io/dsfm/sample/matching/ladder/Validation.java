@@ -1,8 +1,9 @@
 package io.dsfm.sample.matching.ladder;
 
+import io.dsfm.statemachine.StateMachine;
 import io.dsfm.sample.matching.domain.StateDigest;
 
-/** Checks every invariant and recomputes the digest from scratch. For tests. */
+/** Checks every invariant and recomputes the digest from scratch. */
 final class Validation {
 
     private final State state;
@@ -12,11 +13,15 @@ final class Validation {
     private int walkedLevels;
     private int walkedExtensions;
 
-    Validation(State state) {
+    private Validation(State state) {
         this.state = state;
     }
 
-    void validate() {
+    static void validate(StateMachine engine) {
+ new Validation(((LadderMatchingEngine) engine).state).walk();
+ }
+
+ private void walk() {
         for (int i = 0; i < state.books.count(); i++) {
             Book book = state.books.at(i);
             check(i == 0 || state.books.at(i - 1).symbolId < book.symbolId, "a symbol is out of order", book.symbolId);
