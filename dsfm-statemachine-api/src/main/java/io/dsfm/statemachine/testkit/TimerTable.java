@@ -58,8 +58,4 @@ final class TimerTable {
     long nextDeadlineNanos() {
         return byDeadline.isEmpty() ? NO_DEADLINE : byDeadline.first().deadlineNanos();
     }
-
-    int size() {
-        return byId.size();
-    }
 }

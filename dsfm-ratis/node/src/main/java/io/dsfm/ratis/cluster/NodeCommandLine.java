@@ -73,10 +73,6 @@ public final class NodeCommandLine {
 
     private NodeCommandLine() {}
 
-    static List<String> of(Path config, int heapMegabytes, List<String> flags) {
-        return of(config, false, WarmUpMode.BACKGROUND, heapMegabytes, flags);
-    }
-
     /** Returns the command that runs a node, with {@code --join} if it is joining a running group. */
     static List<String> of(Path config, boolean isJoining, WarmUpMode warmUp, int heapMegabytes, List<String> flags) {
         List<String> arguments = new ArrayList<>(List.of("node", "--config", config.toString()));

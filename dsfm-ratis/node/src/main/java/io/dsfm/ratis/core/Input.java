@@ -35,34 +35,7 @@ public sealed interface Input {
             @Nullable RequestKey key)
             implements Input {
 
-        /** Creates a request without an idempotency key. */
-        public Submit(
-                long clientId,
-                long sessionId,
-                long requestNumber,
-                long acknowledgedThrough,
-                boolean skip,
-                int offset,
-                int length,
-                ReleaseLevel level,
-                Owner owner) {
-            this(clientId, sessionId, requestNumber, acknowledgedThrough, skip, offset, length, level, owner, null);
-        }
-
-        /** Creates a request without an owner. */
-        public Submit(
-                long clientId,
-                long sessionId,
-                long requestNumber,
-                long acknowledgedThrough,
-                boolean skip,
-                int offset,
-                int length,
-                ReleaseLevel level) {
-            this(clientId, sessionId, requestNumber, acknowledgedThrough, skip, offset, length, level, Owner.NONE);
-        }
-
-        /** Creates a request without an owner or a release level. */
+        /** Creates a request without an owner, a release level or an idempotency key. */
         public Submit(
                 long clientId,
                 long sessionId,
@@ -71,7 +44,7 @@ public sealed interface Input {
                 boolean skip,
                 int offset,
                 int length) {
-            this(clientId, sessionId, requestNumber, acknowledgedThrough, skip, offset, length, ReleaseLevel.LOCAL);
+            this(clientId, sessionId, requestNumber, acknowledgedThrough, skip, offset, length, ReleaseLevel.LOCAL, Owner.NONE, null);
         }
     }
 
@@ -91,22 +64,10 @@ public sealed interface Input {
     }
 
     /** Keeps a session from expiring. */
-    record KeepAlive(long clientId, long sessionId, Owner owner) implements Input {
-
-        /** Creates the input without an owner. */
-        public KeepAlive(long clientId, long sessionId) {
-            this(clientId, sessionId, Owner.NONE);
-        }
-    }
+    record KeepAlive(long clientId, long sessionId, Owner owner) implements Input {}
 
     /** Closes a session. */
-    record CloseSession(long clientId, long sessionId, Owner owner) implements Input {
-
-        /** Creates the input without an owner. */
-        public CloseSession(long clientId, long sessionId) {
-            this(clientId, sessionId, Owner.NONE);
-        }
-    }
+    record CloseSession(long clientId, long sessionId, Owner owner) implements Input {}
 
     /**
      * Fires the timers that are due at the batch's timestamp.

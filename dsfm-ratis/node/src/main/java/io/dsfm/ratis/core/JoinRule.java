@@ -136,11 +136,6 @@ public class JoinRule {
         hasChangedMembers = true;
     }
 
-    /** Like {@link #decide(boolean, Founders)}, for a node that may bootstrap the group with a majority. */
-    public @Nullable Decision decide(boolean isSettled) {
-        return decide(isSettled, Founders.MAJORITY);
-    }
-
     /**
      * Returns the decision, or null if the node must keep polling.
      *

@@ -234,10 +234,6 @@ public class ReleaseGate {
         return isLeader && hasLease;
     }
 
-    boolean isLeader() {
-        return isLeader;
-    }
-
     private boolean isFinal(long index, ReleaseLevel level) {
         return index <= commitIndex || level != ReleaseLevel.COMMITTED && index <= coveredIndex;
     }

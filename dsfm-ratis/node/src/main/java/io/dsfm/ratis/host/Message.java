@@ -44,11 +44,6 @@ public final class Message {
         return this;
     }
 
-    /** Appends one byte, 1 or 0. */
-    public Message putFlag(boolean value) {
-        return putByte(value ? 1 : 0);
-    }
-
     /** Appends the lowest byte of {@code value}. */
     public Message putByte(int value) {
         reserve(1);

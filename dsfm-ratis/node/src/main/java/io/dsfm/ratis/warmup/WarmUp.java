@@ -113,16 +113,9 @@ public final class WarmUp {
      *
      * @param directory a scratch directory, which is created and deleted here
      * @param limit a soft time limit that applies once every node has been leader
+     * @param load a period of load, so that the code that runs once per log entry gets compiled too
      * @param tls for all connections, set up for nodes in one process; null for plaintext
      * @return the number of leader changes; 0 if the warm-up failed
-     */
-    public static int run(Path directory, Duration limit, @Nullable NodeTls tls) throws InterruptedException {
-        return run(directory, limit, Duration.ZERO, tls);
-    }
-
-    /**
-     * Like {@link #run(Path, Duration, NodeTls)}, with a period of load, so that the code that runs once per log entry
-     * gets compiled too.
      */
     public static int run(Path directory, Duration limit, Duration load, @Nullable NodeTls tls)
             throws InterruptedException {

@@ -30,7 +30,7 @@ class NodeCommandLineTest {
 
     @Test
     void startsATetheredNodeWithItsConfigurationAndHeap() {
-        List<String> command = NodeCommandLine.of(Path.of("/data/n1/node.yaml"), 512, List.of());
+        List<String> command = NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of());
 
         assertThat(command).contains("-Xmx512m", "-XX:+CrashOnOutOfMemoryError", "io.dsfm.ratis.cluster.TetheredNode");
         assertThat(command).endsWith("node", "--config", "/data/n1/node.yaml");
@@ -40,7 +40,7 @@ class NodeCommandLineTest {
 
     @Test
     void givesOnceWhatTheLibrariesNeed() {
-        List<String> command = NodeCommandLine.of(Path.of("/data/n1/node.yaml"), 512, List.of());
+        List<String> command = NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of());
 
         assertThat(command).containsOnlyOnce("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
         assertThat(JvmFlags.required(22)).noneMatch(flag -> flag.contains("unsafe"));
@@ -51,7 +51,7 @@ class NodeCommandLineTest {
     @Test
     void flagsForTheNodesComeBehindThoseOfThisProcess() {
         List<String> command =
-                NodeCommandLine.of(Path.of("/data/n1/node.yaml"), 512, List.of("-Da.property=1", "-Xmx256m"));
+                NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of("-Da.property=1", "-Xmx256m"));
 
         assertThat(command.indexOf("-Xmx256m")).isGreaterThan(command.indexOf("-Xmx512m"));
         assertThat(command.indexOf("-Da.property=1"))
@@ -64,12 +64,12 @@ class NodeCommandLineTest {
     void nodesWarmUpUnlessThisProcessSaysOtherwise(String property) {
         System.setProperty(property, "true");
         try {
-            assertThat(NodeCommandLine.of(Path.of("/data/n1/node.yaml"), 512, List.of()))
+            assertThat(NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of()))
                     .endsWith("node", "--config", "/data/n1/node.yaml", "--no-warm-up");
         } finally {
             System.clearProperty(property);
         }
-        assertThat(NodeCommandLine.of(Path.of("/data/n1/node.yaml"), 512, List.of()))
+        assertThat(NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of()))
                 .doesNotContain("--no-warm-up");
     }
 }

@@ -94,12 +94,12 @@ final class Driver {
     }
 
     void keepAlive(long clientId, long sessionId) {
-        assertThat(execute(new Batches().add(new Input.KeepAlive(clientId, sessionId))))
+        assertThat(execute(new Batches().add(new Input.KeepAlive(clientId, sessionId, Owner.NONE))))
                 .isEmpty();
     }
 
     void close(long clientId, long sessionId) {
-        assertThat(execute(new Batches().add(new Input.CloseSession(clientId, sessionId))))
+        assertThat(execute(new Batches().add(new Input.CloseSession(clientId, sessionId, Owner.NONE))))
                 .isEmpty();
     }
 

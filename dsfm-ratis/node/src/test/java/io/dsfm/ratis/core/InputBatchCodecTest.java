@@ -44,11 +44,11 @@ final class InputBatchCodecTest {
         List<Input> inputs = List.of(
                 new Input.Submit(1, 2, 3, 4, true, 0, 2),
                 new Input.OpenSession(5, 6),
-                new Input.KeepAlive(7, 8),
+                new Input.KeepAlive(7, 8, Owner.NONE),
                 new Input.FireTimers(9),
                 new Input.ChangeSettings(new Settings(10, 11, 12, 13, 14)),
                 new Input.Checkpoint(15, 16),
-                new Input.CloseSession(18, 19),
+                new Input.CloseSession(18, 19, Owner.NONE),
                 new Input.Running(20),
                 new Input.Activate(21, 22));
 
@@ -75,7 +75,7 @@ final class InputBatchCodecTest {
     void aSenderStandsBeforeItsInputAndNobodyTakesNoRoom() {
         Owner owner = new Owner(0x1122, 0x3344);
         List<Input> inputs = List.of(
-                new Input.Submit(1, 2, 3, 4, false, 0, 1, ReleaseLevel.LOCAL, owner),
+                new Input.Submit(1, 2, 3, 4, false, 0, 1, ReleaseLevel.LOCAL, owner, null),
                 new Input.OpenSession(5, 6, owner),
                 new Input.KeepAlive(7, 8, Owner.NONE),
                 new Input.CloseSession(9, 10, owner));
@@ -213,7 +213,7 @@ final class InputBatchCodecTest {
                 new Input.Submit(1, 2, 3, 4, false, 0, 5),
                 new Input.OpenSession(5, 6, new Owner(1, 2)),
                 new Input.ChangeSettings(Settings.INITIAL),
-                new Input.KeepAlive(7, 8),
+                new Input.KeepAlive(7, 8, Owner.NONE),
                 new Input.Checkpoint(15, 16),
                 new Input.FireTimers(9),
                 new Input.Submit(1, 2, 4, 4, true, 0, 0));
@@ -282,7 +282,7 @@ final class InputBatchCodecTest {
                                     offset,
                                     random.nextInt(100),
                                     ReleaseLevel.LOCAL,
-                                    owner(random));
+                                    owner(random), null);
                     });
         }
         return inputs;

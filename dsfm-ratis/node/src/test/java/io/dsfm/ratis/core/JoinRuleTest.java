@@ -20,11 +20,11 @@ final class JoinRuleTest {
         JoinRule admission = admission(3);
 
         answer(admission, 1, fresh(11));
-        assertThat(admission.decide(false)).as("the third may have data").isNull();
-        assertThat(admission.decide(true)).as("asked once").isNull();
+        assertThat(admission.decide(false, Founders.MAJORITY)).as("the third may have data").isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).as("asked once").isNull();
         answer(admission, 1, fresh(11));
 
-        assertThat(admission.decide(true)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L)));
+        assertThat(admission.decide(true, Founders.MAJORITY)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L)));
     }
 
     @Test
@@ -32,15 +32,15 @@ final class JoinRuleTest {
         JoinRule admission = admission(3);
 
         answer(admission, 1, fresh(11));
-        admission.decide(true);
+        admission.decide(true, Founders.MAJORITY);
         answer(admission, 1, fresh(12)); // its disk was lost again
 
-        assertThat(admission.decide(true)).isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
     }
 
     @Test
     void aGroupOfOneStartsAtOnce() {
-        assertThat(admission(1).decide(false)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L)));
+        assertThat(admission(1).decide(false, Founders.MAJORITY)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L)));
     }
 
     @Test
@@ -49,7 +49,7 @@ final class JoinRuleTest {
         for (int round = 0; round < 5; round++) {
             answer(admission, 1, fresh(11));
             answer(admission, 2, full(4, LAST, false));
-            assertThat(admission.decide(true)).isNull();
+            assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
         }
     }
 
@@ -59,17 +59,17 @@ final class JoinRuleTest {
         JoinRule admission = admission(3);
         answer(admission, 1, fresh(11));
         answer(admission, 2, full(4, LAST, false));
-        assertThat(admission.decide(true)).isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
 
         for (int round = 0; round < 5; round++) {
             answer(admission, 1, fresh(11));
-            assertThat(admission.decide(true)).isNull();
+            assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
         }
 
         answer(admission, 2, fresh(12)); // its disk is lost too
         for (int round = 0; round < 2; round++) {
             answer(admission, 1, fresh(11));
-            if (admission.decide(true) instanceof Bootstrap begin) {
+            if (admission.decide(true, Founders.MAJORITY) instanceof Bootstrap begin) {
                 assertThat(begin.founders()).contains(10L, 11L);
                 return;
             }
@@ -84,7 +84,7 @@ final class JoinRuleTest {
         admission.onData(2);
         for (int round = 0; round < 5; round++) {
             answer(admission, 1, fresh(11));
-            assertThat(admission.decide(true)).isNull();
+            assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
         }
     }
 
@@ -95,7 +95,7 @@ final class JoinRuleTest {
         for (int round = 0; round < 5; round++) {
             answer(admission, 1, fresh(11));
             answer(admission, 2, fresh(12));
-            assertThat(admission.decide(true)).isNull();
+            assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
         }
     }
 
@@ -105,7 +105,7 @@ final class JoinRuleTest {
 
         answer(admission, 1, new Reply(JoinStatus.FULL, 11, GROUP, true, 4, LAST, false));
 
-        assertThat(admission.decide(false)).isEqualTo(new Bootstrap(GROUP, Set.of()));
+        assertThat(admission.decide(false, Founders.MAJORITY)).isEqualTo(new Bootstrap(GROUP, Set.of()));
     }
 
     @Test
@@ -113,10 +113,10 @@ final class JoinRuleTest {
         JoinRule admission = admission(3);
 
         answer(admission, 1, full(4, LAST, true));
-        assertThat(admission.decide(true)).as("the other may have had its vote").isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).as("the other may have had its vote").isNull();
         answer(admission, 2, full(3, new EntryId(3, 20), false));
 
-        assertThat(admission.decide(true)).isEqualTo(new Rejoin(GROUP, 4, LAST));
+        assertThat(admission.decide(true, Founders.MAJORITY)).isEqualTo(new Rejoin(GROUP, 4, LAST));
     }
 
     @Test
@@ -126,7 +126,7 @@ final class JoinRuleTest {
         answer(admission, 1, full(4, LAST, true));
         answer(admission, 2, full(5, LAST, false));
 
-        assertThat(admission.decide(true)).isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
     }
 
     @Test
@@ -134,10 +134,10 @@ final class JoinRuleTest {
         JoinRule admission = admission(2);
 
         answer(admission, 1, full(4, LAST, false));
-        assertThat(admission.decide(true)).isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
         answer(admission, 1, full(6, new EntryId(6, 31), false));
 
-        assertThat(admission.decide(true)).isEqualTo(new Rejoin(GROUP, 6, new EntryId(6, 31)));
+        assertThat(admission.decide(true, Founders.MAJORITY)).isEqualTo(new Rejoin(GROUP, 6, new EntryId(6, 31)));
     }
 
     @Test
@@ -147,8 +147,8 @@ final class JoinRuleTest {
         answer(admission, 2, full(4, LAST, false));
         answer(admission, 3, full(4, LAST, false));
 
-        assertThat(admission.decide(false)).isNull();
-        assertThat(admission.decide(true)).isEqualTo(new Rejoin(GROUP, 4, LAST));
+        assertThat(admission.decide(false, Founders.MAJORITY)).isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).isEqualTo(new Rejoin(GROUP, 4, LAST));
     }
 
     @Test
@@ -156,11 +156,11 @@ final class JoinRuleTest {
         JoinRule admission = admission(2);
         long first = admission.pollId();
         answer(admission, 1, fresh(11));
-        admission.decide(true);
+        admission.decide(true, Founders.MAJORITY);
 
         admission.onReply(1, first, fresh(11));
 
-        assertThat(admission.decide(true)).isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
     }
 
     @Test
@@ -170,7 +170,7 @@ final class JoinRuleTest {
         for (int round = 0; round < 5; round++) {
             answer(admission, 1, fresh(11));
             answer(admission, 2, fresh(12));
-            assertThat(admission.decide(true)).isNull();
+            assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
         }
     }
 
@@ -179,7 +179,7 @@ final class JoinRuleTest {
         JoinRule outdated = admission(1);
         outdated.onOtherMembers();
 
-        assertThat(outdated.decide(true)).isNull();
+        assertThat(outdated.decide(true, Founders.MAJORITY)).isNull();
         assertThat(admission(1).decide(true, Founders.FORBIDDEN)).isNull();
     }
 
@@ -209,13 +209,13 @@ final class JoinRuleTest {
         admission.onReply(3, late, fresh(13));
         answer(admission, 1, fresh(11));
         answer(admission, 2, fresh(12));
-        assertThat(admission.decide(true)).isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY)).isNull();
 
         admission.onReply(4, late, fresh(14)); // by now it may have joined this group and lost its disk
         answer(admission, 1, fresh(11));
         answer(admission, 2, fresh(12));
 
-        assertThat(admission.decide(true)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L, 12L, 13L)));
+        assertThat(admission.decide(true, Founders.MAJORITY)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L, 12L, 13L)));
     }
 
     private static JoinRule admission(int nodes) {

@@ -106,7 +106,7 @@ final class ReplicaTest {
 
         List<Outcome> outcomes = driver.execute(new Batches()
                 .add(new Input.OpenSession(CLIENT, 0))
-                .add(new Input.KeepAlive(CLIENT, 1))
+                .add(new Input.KeepAlive(CLIENT, 1, Owner.NONE))
                 .submit(CLIENT, 1, 1, 0, Counters.add(1, 1))
                 .submit(CLIENT, 1, 5, 0, Counters.add(1, 1))
                 .add(new Input.FireTimers(5))

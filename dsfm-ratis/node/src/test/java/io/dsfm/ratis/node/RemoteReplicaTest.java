@@ -119,7 +119,7 @@ final class RemoteReplicaTest {
     }
 
     private static Input sent(long number, int length, Owner sender) {
-        return new Input.Submit(1, 1, number, 0, false, 0, length, ReleaseLevel.LOCAL, sender);
+        return new Input.Submit(1, 1, number, 0, false, 0, length, ReleaseLevel.LOCAL, sender, null);
     }
 
     @Test
@@ -305,9 +305,9 @@ final class RemoteReplicaTest {
             switch (random.nextInt(40)) {
                 case 0 -> inputs.add(new Input.OpenSession(client, random.nextInt(3)));
                 case 1 -> inputs.add(new Input.FireTimers(random.nextInt(1, 5)));
-                case 2 -> inputs.add(new Input.KeepAlive(client, sessions[client]));
+                case 2 -> inputs.add(new Input.KeepAlive(client, sessions[client], Owner.NONE));
                 case 3 -> numbers[client] += random.nextInt(-3, 3);
-                case 4 -> inputs.add(new Input.CloseSession(client, sessions[client]));
+                case 4 -> inputs.add(new Input.CloseSession(client, sessions[client], Owner.NONE));
                 default ->
                     inputs.add(new Input.Submit(
                             client,

@@ -32,7 +32,7 @@ final class WarmUpTest {
         Path scratch = directory.resolve("scratch");
         Set<Thread> before = Thread.getAllStackTraces().keySet();
 
-        int rounds = WarmUp.run(scratch, Duration.ofSeconds(60), null);
+        int rounds = WarmUp.run(scratch, Duration.ofSeconds(60), Duration.ZERO, null);
 
         assertThat(rounds).isEqualTo(7);
         assertThat(scratch).doesNotExist();
@@ -44,7 +44,7 @@ final class WarmUpTest {
 
     @Test
     void everyNodeLeadsOnceAndOneIsLostHoweverLittleTimeThereIs() throws Exception {
-        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), null))
+        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, null))
                 .isGreaterThanOrEqualTo(4);
     }
 
@@ -79,10 +79,10 @@ final class WarmUpTest {
                 .with(certificates.node("orders", "n1", NodeConfig.ClientCertificates.REQUIRED));
         NodeTls tls = NodeTls.load(config, "test");
 
-        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), tls.amongItself(config)))
+        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls.amongItself(config)))
                 .isGreaterThanOrEqualTo(4);
         // The three are nobody else's nodes: a certificate for each of them there is not.
-        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), tls))
+        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls))
                 .isZero();
     }
 
@@ -112,7 +112,7 @@ final class WarmUpTest {
     void aWarmUpThatFailsStopsNobody() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
 
-        assertThat(WarmUp.run(file.resolve("below"), Duration.ofSeconds(60), null))
+        assertThat(WarmUp.run(file.resolve("below"), Duration.ofSeconds(60), Duration.ZERO, null))
                 .isZero();
     }
 
@@ -121,7 +121,7 @@ final class WarmUpTest {
         Path scratch = Files.createDirectories(directory.resolve("scratch/warm-up-1"));
         Files.writeString(scratch.resolve("left"), "over");
 
-        assertThat(WarmUp.run(scratch.getParent(), Duration.ofMillis(1), null)).isPositive();
+        assertThat(WarmUp.run(scratch.getParent(), Duration.ofMillis(1), Duration.ZERO, null)).isPositive();
 
         assertThat(scratch.getParent()).doesNotExist();
     }

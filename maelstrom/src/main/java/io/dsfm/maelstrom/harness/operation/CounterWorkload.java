@@ -11,27 +11,20 @@ import java.util.Set;
 /** Generates {@code g-counter} (increments only) and {@code pn-counter} (increments and decrements). */
 final class CounterWorkload implements Workload {
 
-    private final String name;
     private final int smallestDelta;
     private final Random random;
 
-    private CounterWorkload(String name, int smallestDelta, Random random) {
-        this.name = name;
+    private CounterWorkload(int smallestDelta, Random random) {
         this.smallestDelta = smallestDelta;
         this.random = random;
     }
 
     static CounterWorkload growOnly(Random random) {
-        return new CounterWorkload("g-counter", 0, random);
+        return new CounterWorkload(0, random);
     }
 
     static CounterWorkload positiveNegative(Random random) {
-        return new CounterWorkload("pn-counter", -5, random);
-    }
-
-    @Override
-    public String name() {
-        return name;
+        return new CounterWorkload(-5, random);
     }
 
     @Override

@@ -16,11 +16,6 @@ final class EchoWorkload implements Workload {
     }
 
     @Override
-    public String name() {
-        return "echo";
-    }
-
-    @Override
     public Set<String> functions() {
         return Set.of("echo");
     }

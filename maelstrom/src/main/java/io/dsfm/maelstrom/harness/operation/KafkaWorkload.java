@@ -41,11 +41,6 @@ final class KafkaWorkload implements Workload {
     }
 
     @Override
-    public String name() {
-        return "kafka";
-    }
-
-    @Override
     public Set<String> functions() {
         return Set.of("send", "poll");
     }

@@ -55,11 +55,6 @@ final class RegisterWorkload implements Workload {
     }
 
     @Override
-    public String name() {
-        return "lin-kv";
-    }
-
-    @Override
     public Set<String> functions() {
         return Set.of("read", "write", "cas");
     }

@@ -14,15 +14,13 @@ import java.util.Set;
 /** Generates Maelstrom's two grow-only set workloads, {@code g-set} and {@code broadcast}. */
 final class SetWorkload implements Workload {
 
-    private final String name;
     private final String addFunction;
     private final String addKey;
     private final String readKey;
     private final Random random;
     private int nextElement;
 
-    private SetWorkload(String name, String addFunction, String addKey, String readKey, Random random) {
-        this.name = name;
+    private SetWorkload(String addFunction, String addKey, String readKey, Random random) {
         this.addFunction = addFunction;
         this.addKey = addKey;
         this.readKey = readKey;
@@ -30,16 +28,11 @@ final class SetWorkload implements Workload {
     }
 
     static SetWorkload growOnlySet(Random random) {
-        return new SetWorkload("g-set", "add", "element", "value", random);
+        return new SetWorkload("add", "element", "value", random);
     }
 
     static SetWorkload broadcast(Random random) {
-        return new SetWorkload("broadcast", "broadcast", "message", "messages", random);
-    }
-
-    @Override
-    public String name() {
-        return name;
+        return new SetWorkload("broadcast", "message", "messages", random);
     }
 
     @Override
@@ -74,7 +67,7 @@ final class SetWorkload implements Workload {
 
     @Override
     public void prepareNode(NodeRpc rpc, List<String> nodes) throws RpcException, InterruptedException {
-        if (!name.equals("broadcast")) {
+        if (!addFunction.equals("broadcast")) {
             return;
         }
         ObjectNode body = Message.newBody("topology");

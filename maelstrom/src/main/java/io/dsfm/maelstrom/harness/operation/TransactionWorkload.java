@@ -23,15 +23,13 @@ final class TransactionWorkload implements Workload {
     /** The number of keys per transaction when the final phase reads all keys. */
     private static final int FINAL_KEYS = 32;
 
-    private final String name;
     private final String writeFunction;
     private final Random random;
     private final int[] activeKeys = new int[ACTIVE_KEYS];
     private final Map<Integer, Integer> writes = new HashMap<>();
     private int nextKey;
 
-    private TransactionWorkload(String name, String writeFunction, Random random) {
-        this.name = name;
+    private TransactionWorkload(String writeFunction, Random random) {
         this.writeFunction = writeFunction;
         this.random = random;
         for (int slot = 0; slot < ACTIVE_KEYS; slot++) {
@@ -40,16 +38,11 @@ final class TransactionWorkload implements Workload {
     }
 
     static TransactionWorkload listAppend(Random random) {
-        return new TransactionWorkload("txn-list-append", "append", random);
+        return new TransactionWorkload("append", random);
     }
 
     static TransactionWorkload registers(Random random) {
-        return new TransactionWorkload("txn-rw-register", "w", random);
-    }
-
-    @Override
-    public String name() {
-        return name;
+        return new TransactionWorkload("w", random);
     }
 
     @Override

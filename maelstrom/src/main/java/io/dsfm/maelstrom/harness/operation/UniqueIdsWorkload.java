@@ -9,11 +9,6 @@ import java.util.Set;
 final class UniqueIdsWorkload implements Workload {
 
     @Override
-    public String name() {
-        return "unique-ids";
-    }
-
-    @Override
     public Set<String> functions() {
         return Set.of("generate");
     }

@@ -15,9 +15,6 @@ import java.util.Set;
  */
 public interface Workload {
 
-    /** The workload's name in Maelstrom. */
-    String name();
-
     /** The functions that must have successful operations for a test to be meaningful. */
     Set<String> functions();
 

@@ -32,7 +32,6 @@ final class WorkloadsTest {
     @FieldSource("io.dsfm.maelstrom.harness.operation.Workloads#NAMES")
     void sameSeedGivesTheSameOperations(String name) {
         assertThat(operations(name, 5)).isEqualTo(operations(name, 5));
-        assertThat(Workloads.create(name, 5, 3, 6).name()).isEqualTo(name);
     }
 
     @ParameterizedTest

@@ -337,7 +337,7 @@ final class InputPathTest implements LogWriter {
 
         List<Input> expected = List.of(
                 new Input.Submit(1, 2, 7, 4, false, 0, 2, ReleaseLevel.COVERED, owner, RequestKey.of("caller", "key")),
-                new Input.Submit(1, 2, 7, 4, true, 0, 0, ReleaseLevel.LOCAL, owner));
+                new Input.Submit(1, 2, 7, 4, true, 0, 0, ReleaseLevel.LOCAL, owner, null));
         assertThat(lastEntry)
                 .isEqualTo(InputBatch.of(1, 1, logTime, expected, new byte[] {8, 9})
                         .bytes());
@@ -357,7 +357,7 @@ final class InputPathTest implements LogWriter {
 
         assertThat(path.offer(Submits.requests(read), read.length, Owner.NONE, sink))
                 .isEqualTo(16);
-        assertThat(path.offer(new Input.KeepAlive(1, 1), null)).isFalse();
+        assertThat(path.offer(new Input.KeepAlive(1, 1, Owner.NONE), null)).isFalse();
         assertThat(path.waiting()).isEqualTo(16);
 
         List<Integer> sizes = new ArrayList<>();
@@ -407,7 +407,7 @@ final class InputPathTest implements LogWriter {
         RecordingSink other = new RecordingSink();
         level = progress(lastIndex, 1); // puts one of the leader's inputs first
         path.offer(Submits.requests(input(1, 1), input(2, 1)), 2, Owner.NONE, sink);
-        path.offer(new Input.KeepAlive(3, 1), null);
+        path.offer(new Input.KeepAlive(3, 1, Owner.NONE), null);
         path.offer(new Input.OpenSession(2, 9), other);
         offer(path, input(3, 1));
         path.doWork();

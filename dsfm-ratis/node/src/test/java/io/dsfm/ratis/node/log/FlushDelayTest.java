@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.log;
 
+import io.dsfm.ratis.core.Owner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.Input;
@@ -123,7 +124,7 @@ class FlushDelayTest {
     }
 
     private static Input submit(ReleaseLevel level) {
-        return new Input.Submit(1, 1, 1, 0, false, 0, 0, level);
+        return new Input.Submit(1, 1, 1, 0, false, 0, 0, level, Owner.NONE, null);
     }
 
     private static InputBatch batch(long index, Input... inputs) {
