@@ -1,5 +1,6 @@
 package io.dsfm.demo;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.demo.load.OrderLoad;
 import io.dsfm.demo.report.Progress;
 import io.dsfm.ratis.cluster.LocalCluster;
@@ -34,7 +35,7 @@ final class Monitor implements AutoCloseable {
     private record Wins(String variant, long count) {}
 
     private final LocalCluster cluster;
-    private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2, Monitor::daemon);
+    private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2, Daemons.named("demo-background"));
     private final Map<InstanceKey, Wins> wins = new ConcurrentHashMap<>();
     private volatile String leader = "-";
     private long lastAcknowledged;
@@ -93,12 +94,5 @@ final class Monitor implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
-    }
-
-    /** The factory of the demo's background threads. */
-    static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "demo-background");
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.demo;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.demo.fault.Fault;
 import io.dsfm.demo.load.Gate;
 import io.dsfm.ratis.client.GroupClientException;
@@ -100,7 +101,7 @@ class Scenario implements Gate, AutoCloseable {
     final void start(LocalCluster cluster, Consumer<String> onEvent) {
         listener = onEvent;
         startNanos = System.nanoTime();
-        thread = Monitor.daemon(() -> runScript(cluster));
+        thread = Daemons.named("demo-background").newThread(() -> runScript(cluster));
         thread.start();
     }
 

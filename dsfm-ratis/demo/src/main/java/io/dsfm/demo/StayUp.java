@@ -1,5 +1,6 @@
 package io.dsfm.demo;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.cluster.ClusterException;
@@ -48,7 +49,7 @@ final class StayUp {
 
     /** Runs until the thread is interrupted. */
     void run() throws InterruptedException {
-        ScheduledExecutorService restarts = Executors.newSingleThreadScheduledExecutor(Monitor::daemon);
+        ScheduledExecutorService restarts = Executors.newSingleThreadScheduledExecutor(Daemons.named("demo-background"));
         cluster.onDeath(death -> {
             events.accept(death.node() + " has exited and will be restarted in " + RESTART_SECONDS + " s");
             restarts.schedule(() -> restart(cluster.node(death.node())), RESTART_SECONDS, TimeUnit.SECONDS);

@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.node;
 
+import io.dsfm.ratis.thread.Daemons;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -77,17 +78,14 @@ public final class MaelstromNode implements AutoCloseable {
     }
 
     private static void exit(int code) {
-        PeerRpc.daemon(
-                        () -> {
+        Daemons.start("exit-deadline", () -> {
                             try {
                                 Thread.sleep(CLOSE_MILLIS);
                             } catch (InterruptedException e) {
                                 Thread.currentThread().interrupt();
                             }
                             Runtime.getRuntime().halt(code);
-                        },
-                        "exit-deadline")
-                .start();
+                        });
         System.exit(code);
     }
 
@@ -143,7 +141,7 @@ public final class MaelstromNode implements AutoCloseable {
             long run = chosen.nextRun(System.currentTimeMillis());
             GroupNode started = new GroupNode(self, all, chosen.directory(), run, options, out);
             group = started;
-            PeerRpc.daemon(() -> watch(started), "watch").start();
+            Daemons.start("watch", () -> watch(started));
         } catch (IOException
                 | ConfigException
                 | DamagedDataException

@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.node;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.maelstrom.protocol.Message;
 import java.io.IOException;
 import java.util.List;
@@ -47,7 +48,7 @@ final class PeerInbox implements AutoCloseable {
         this.answers = answers;
         this.timer = timer;
         this.order = new Resequencer<>(holdNanos);
-        this.executor = Executors.newSingleThreadExecutor(task -> PeerRpc.daemon(task, "peer-rpc-" + node));
+        this.executor = Executors.newSingleThreadExecutor(Daemons.named( "peer-rpc-" + node));
     }
 
     /** Runs a task on this peer's thread, unless closed. */

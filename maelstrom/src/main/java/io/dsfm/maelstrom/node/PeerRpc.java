@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.node;
 
+import io.dsfm.ratis.thread.Daemons;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.Message;
@@ -37,7 +38,7 @@ final class PeerRpc implements AutoCloseable {
     private final Map<String, Outbound> outbound = new HashMap<>();
     private final Map<String, PeerInbox> inbound = new HashMap<>();
     private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, task -> daemon(task, "peer-rpc-timer"));
+            new ScheduledThreadPoolExecutor(1, Daemons.named( "peer-rpc-timer"));
     private volatile boolean isClosed;
 
     /** Receives messages from peers. Must not block for long. */
@@ -203,11 +204,5 @@ final class PeerRpc implements AutoCloseable {
         outbound.values()
                 .forEach(peer ->
                         List.copyOf(peer.pending.values()).forEach(answer -> answer.completeExceptionally(closed)));
-    }
-
-    static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.NodeConnector;
@@ -65,7 +66,7 @@ final class NodeRequests {
             throws ConfigException, InterruptedException {
         NodeConnector connector = group.connector();
         ExecutorService threads =
-                Executors.newFixedThreadPool(Math.min(nodes.size(), MAX_THREADS), NodeRequests::daemon);
+                Executors.newFixedThreadPool(Math.min(nodes.size(), MAX_THREADS), Daemons.named("dsfm-request"));
         CompletionService<NodeAnswer<T>> arrivals = new ExecutorCompletionService<>(threads);
         try {
             List<Future<NodeAnswer<T>>> pending = nodes.stream()
@@ -299,12 +300,6 @@ final class NodeRequests {
             Thread.currentThread().interrupt();
             throw new CommandException(ExitCode.UNREACHABLE, "interrupted while asking the group", e);
         }
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "dsfm-request");
-        thread.setDaemon(true);
-        return thread;
     }
 
     /** Fails if any node denied permission. */

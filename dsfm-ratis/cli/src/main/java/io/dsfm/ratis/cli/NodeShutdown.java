@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.node.NodeStartException;
@@ -65,9 +66,7 @@ final class NodeShutdown implements AutoCloseable {
 
     private void stop() {
         CountDownLatch closed = new CountDownLatch(1);
-        Thread closing = new Thread(() -> closeNode(closed), "dsfm-close");
-        closing.setDaemon(true);
-        closing.start();
+        Daemons.start("dsfm-close", () -> closeNode(closed));
         try {
             if (!closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 halt(ExitCode.FAILED, "the node did not stop in time: waited=" + timeout.toSeconds() + "s");

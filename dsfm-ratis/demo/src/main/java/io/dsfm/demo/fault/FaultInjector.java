@@ -1,5 +1,6 @@
 package io.dsfm.demo.fault;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.demo.load.Gate;
 import io.dsfm.demo.load.ResultListener;
 import io.dsfm.ratis.cluster.ClusterException;
@@ -54,7 +55,7 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
     private final Consumer<String> events;
 
     private final FailoverTimer failoverTimer = new FailoverTimer();
-    private final ExecutorService recoverers = Executors.newCachedThreadPool(FaultInjector::daemon);
+    private final ExecutorService recoverers = Executors.newCachedThreadPool(Daemons.named("demo-recovery"));
     /** Guarded by this. */
     private final List<Future<?>> recoveries = new ArrayList<>();
     /** Guarded by this. */
@@ -255,11 +256,5 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
                 .min()
                 .orElse(0);
         return Math.min(executed, status.getReleasedSequence());
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "demo-recovery");
-        thread.setDaemon(true);
-        return thread;
     }
 }

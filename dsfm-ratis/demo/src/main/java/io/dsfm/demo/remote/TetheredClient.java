@@ -1,5 +1,6 @@
 package io.dsfm.demo.remote;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.demo.check.ResultCodec;
 import io.dsfm.demo.load.GroupEntry;
 import io.dsfm.demo.load.OrderEntry;
@@ -111,9 +112,7 @@ final class TetheredClient implements OrderEntry.Receiver {
             inputs.add(new Input(input.number(), input.payload()));
         }
         Outstanding outstanding = new Outstanding(inputs, frame.number());
-        Thread resuming = new Thread(() -> resume(outstanding), "resuming");
-        resuming.setDaemon(true);
-        resuming.start();
+        Daemons.start("resuming", () -> resume(outstanding));
     }
 
     /** The parent sends no further input until it receives the reply. */

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers.jgroups;
 
+import io.dsfm.ratis.thread.Daemons;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -37,14 +38,8 @@ final class Frames {
     }
 
     void start(Receiver receiver) {
-        startDaemon("frame reader", () -> read(receiver));
-        startDaemon("frame writer", this::write);
-    }
-
-    static void startDaemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
+        Daemons.start("frame reader", () -> read(receiver));
+        Daemons.start("frame writer", this::write);
     }
 
     void send(long number, byte kind, byte... body) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers.jgroups;
 
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.peers.ClusterClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -31,7 +32,7 @@ final class FrontClient implements ClusterClient {
 
     FrontClient(List<InetSocketAddress> nodes) {
         this.nodes = nodes;
-        Frames.startDaemon("leader search", this::searchLeader);
+        Daemons.start("leader search", this::searchLeader);
     }
 
     private void searchLeader() {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers.jgroups;
 
+import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -24,7 +25,7 @@ final class FrontServer implements AutoCloseable {
     FrontServer(InetAddress host, int port, Service service) throws IOException {
         this.service = service;
         this.socket = new ServerSocket(port, 10, host);
-        Frames.startDaemon("front server", this::accept);
+        Daemons.start("front server", this::accept);
     }
 
     private void accept() {

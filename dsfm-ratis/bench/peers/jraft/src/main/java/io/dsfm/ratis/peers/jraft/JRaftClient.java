@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers.jraft;
 
+import io.dsfm.ratis.thread.Daemons;
 import com.alipay.sofa.jraft.RouteTable;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +28,8 @@ final class JRaftClient implements ClusterClient {
 
     private final Configuration configuration;
     private final CliClientServiceImpl service = new CliClientServiceImpl();
-    private final ScheduledExecutorService retries = Executors.newSingleThreadScheduledExecutor(daemon("retries"));
-    private final Thread search = daemon("leader search").newThread(this::searchLeader);
+    private final ScheduledExecutorService retries = Executors.newSingleThreadScheduledExecutor(Daemons.named("retries"));
+    private final Thread search = Daemons.named("leader search").newThread(this::searchLeader);
     private volatile @Nullable PeerId leader;
     private volatile boolean closed;
 
@@ -38,14 +38,6 @@ final class JRaftClient implements ClusterClient {
         service.init(new CliOptions());
         RouteTable.getInstance().updateConfiguration(JRaftSystem.GROUP, configuration);
         search.start();
-    }
-
-    private static ThreadFactory daemon(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 
     private void searchLeader() {
