@@ -110,18 +110,6 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns the application version to start with: the version of the stored data if that version is installed,
-     * otherwise {@code own}.
-     *
-     * @param own the version of the full instances
-     * @param available all installed versions
-     */
-    public static int version(NodeConfig config, int own, Set<Integer> available) throws DamagedDataException {
-        int stored = storedVersion(config, own);
-        return available.contains(stored) ? stored : own;
-    }
-
     /** Returns the application version of the stored data, or {@code own} if there is none. */
     public static int storedVersion(NodeConfig config, int own) throws DamagedDataException {
         try {

@@ -40,7 +40,7 @@ public final class VariantCheck {
      */
     public record Chosen(List<StateMachineProvider> full, List<StateMachineProvider> shadows) {
 
-        /** Returns the application version to start with; see {@link DataDirectory#version}. */
+        /** Returns the application version to start with: the stored data's if it is installed, else the full instances'. */
         public int version(NodeConfig config) throws DamagedDataException {
             int own = full.get(0).specificationVersion();
             int stored = DataDirectory.storedVersion(config, own);

@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,18 +66,15 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void aNodeGoesOnWithTheVersionOfItsDataIfItHasThat() throws Exception {
+    void knowsTheVersionOfItsData() throws Exception {
         NodeConfig config = TestConfigs.config("g", "n1", "counter", List.of("fast"), path);
-        assertThat(DataDirectory.version(config, 2, Set.of(1, 2))).isEqualTo(2);
+        assertThat(DataDirectory.storedVersion(config, 2)).isEqualTo(2);
         open("g", "n1", "counter", 1).close();
 
-        assertThat(DataDirectory.version(config, 2, Set.of(1, 2))).isEqualTo(1);
-        assertThat(DataDirectory.version(config, 2, Set.of(2, 3)))
-                .as("opening the directory will refuse it")
-                .isEqualTo(2);
+        assertThat(DataDirectory.storedVersion(config, 2)).isEqualTo(1);
 
         DataIdentity.onVersionChanged(path, 2);
-        assertThat(DataDirectory.version(config, 1, Set.of(1, 2))).isEqualTo(2);
+        assertThat(DataDirectory.storedVersion(config, 1)).isEqualTo(2);
         open("g", "n1", "counter", 2).close();
     }
 

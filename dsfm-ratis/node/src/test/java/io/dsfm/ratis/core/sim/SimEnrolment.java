@@ -35,7 +35,7 @@ final class SimEnrolment {
 
     /** Asks, and takes part if that is possible by now. */
     void tick() {
-        Decision decision = admission.decide(!node.simulation.isVoteUnderWay(node.id));
+        Decision decision = admission.decide(!node.simulation.isVoteUnderWay(node.id), JoinRule.Founders.MAJORITY);
         if (decision instanceof Bootstrap begin) {
             disk.membership = new JoinState(JoinStatus.FULL, disk.membership.directoryId(), 0, begin.founders());
             node.votes = node.scenario.rules.cleanVotes(node.votes.watermark());
