@@ -1,5 +1,7 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.node.results.store.OutcomeCodec;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.cli.ReplayVariants.Named;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
@@ -26,7 +28,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -143,7 +144,7 @@ final class ReplayCommand extends DsfmCommand {
                     ? new ReplayJson(out, err, chosen.get(0).textFormat())
                     : new ReplayText(out, err, data.identity(), chosen.get(0).textFormat(), System::nanoTime);
             ReplayEnd end =
-                    run(listener -> new Replay(data, chosen, others, range, outputBytes, listener), report, target);
+                    run(new Replay(data, chosen, others, range, outputBytes, report), target);
             report.onEnd(end);
             return (end.difference().isEmpty() ? ExitCode.OK : ExitCode.DIVERGENCE).code();
         } catch (UncheckedIOException e) {
@@ -160,25 +161,28 @@ final class ReplayCommand extends DsfmCommand {
     /**
      * Runs the replay and writes its results if requested. An existing file is replaced only if the replay succeeds.
      */
-    private ReplayEnd run(Function<ReplayReport, Replay> replay, ReplayReport report, @Nullable OutputTarget target)
+    private ReplayEnd run(Replay replay, @Nullable OutputTarget target)
             throws Exception {
         if (results == null) {
-            return replay.apply(report).run();
+            return replay.run();
         }
         if (target == null) {
             OutputStream bytes = StandardOutput.bytes();
-            ReplayEnd end = replay.apply(new ReplayResults(report, bytes)).run();
+            ReplayEnd end = replay.run(outcome -> write(outcome, bytes));
             bytes.flush();
             return end;
         }
         try (OutputFile file = openResults(target)) {
-            ReplayEnd end = replay.apply(new ReplayResults(report, file.out())).run();
+            ReplayEnd end = replay.run(outcome -> write(outcome, file.out()));
             file.finish();
             return end;
         }
     }
 
-    private OutputTarget target(String file) throws CommandException {
+    private static void write(Outcome outcome, OutputStream out) {
+try { out.write(OutcomeCodec.encode(outcome)); } catch (IOException e) { throw new UncheckedIOException("the results cannot be written: " + e.getMessage(), e); } }
+
+private OutputTarget target(String file) throws CommandException {
         try {
             return OutputTarget.of(PathText.onCommandLine(file));
         } catch (IOException | InvalidPathException e) {

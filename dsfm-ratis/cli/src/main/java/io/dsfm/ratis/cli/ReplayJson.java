@@ -1,11 +1,13 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.node.upgrade.version.OutputParts;
+import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
 import static io.dsfm.ratis.cli.ReplayReport.hex;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dsfm.ratis.core.OutputReader;
 import io.dsfm.ratis.replay.Difference;
 import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayEnd;
@@ -62,11 +64,6 @@ final class ReplayJson implements ReplayReport {
     }
 
     @Override
-    public void onProgress(long index, long sequence) {
-        // JSON output has no progress reports
-    }
-
-    @Override
     public void onEnd(ReplayEnd end) {
         end.difference().ifPresent(difference -> write("difference", difference(difference)));
         ObjectNode node = point(end.last());
@@ -117,33 +114,16 @@ final class ReplayJson implements ReplayReport {
         }
         node.put("digest", hex(side.digest()));
         if (side.output() != null) {
-            OutputReader output = new OutputReader(side.output());
+            Given output = OutputParts.read(side.output());
             OutputJson json = new OutputJson(format);
-            json.putReply(node, bytes(output.reply()));
+            json.putReply(node, output.reply());
             ArrayNode events = node.putArray("events");
-            for (int i = 0; i < output.eventCount(); i++) {
-                output.nextEvent((type, payload) -> json.addEvent(events, type, bytes(payload)));
-            }
+            output.events().forEach(event -> json.addEvent(events, event.type(), event.bytes()));
             ArrayNode timers = node.putArray("timers");
-            output.timers(new OutputReader.TimerReader() {
-                @Override
-                public void onSchedule(long timerId, long deadlineNanos) {
-                    timers.addObject().put("timerId", timerId).put("deadlineNanos", deadlineNanos);
-                }
-
-                @Override
-                public void onCancel(long timerId) {
-                    timers.addObject().put("timerId", timerId).put("cancelled", true);
-                }
-            });
+            for (TimerChange timer : output.timers()) { ObjectNode change = timers.addObject().put("timerId", timer.timerId());
+if (timer.isScheduled()) { change.put("deadlineNanos", timer.deadlineNanos()); } else { change.put("cancelled", true); } }
         }
         return node;
-    }
-
-    private static byte[] bytes(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.duplicate().get(bytes);
-        return bytes;
     }
 
     private void write(String what, ObjectNode node) {

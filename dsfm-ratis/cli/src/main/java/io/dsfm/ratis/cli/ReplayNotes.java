@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayListener;
 import io.dsfm.ratis.replay.ReplayStart;
 import java.io.PrintWriter;
@@ -20,10 +19,4 @@ record ReplayNotes(PrintWriter err) implements ReplayListener {
                 + start.survey().lastIndex());
         err.flush();
     }
-
-    @Override
-    public void onDigest(DigestPoint point) {}
-
-    @Override
-    public void onProgress(long index, long sequence) {}
 }

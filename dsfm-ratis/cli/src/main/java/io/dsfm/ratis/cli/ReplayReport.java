@@ -2,7 +2,6 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.replay.ReplayEnd;
 import io.dsfm.ratis.replay.ReplayListener;
-import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /**
@@ -19,9 +18,7 @@ interface ReplayReport extends ReplayListener {
         return HexFormat.of().toHexDigits(digest);
     }
 
-    static String hex(ByteBuffer bytes) {
-        byte[] copy = new byte[bytes.remaining()];
-        bytes.duplicate().get(copy);
-        return HexFormat.of().formatHex(copy);
+    static String hex(byte[] bytes) {
+ return HexFormat.of().formatHex(bytes);
     }
 }

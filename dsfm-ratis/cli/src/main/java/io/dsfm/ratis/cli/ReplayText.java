@@ -1,8 +1,11 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.node.upgrade.version.OutputParts;
+import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
+import io.dsfm.statemachine.VersionDifference.Event;
 import static io.dsfm.ratis.cli.ReplayReport.hex;
 
-import io.dsfm.ratis.core.OutputReader;
 import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.replay.Difference;
 import io.dsfm.ratis.replay.DigestPoint;
@@ -171,24 +174,10 @@ final class ReplayText implements ReplayReport {
             out.println("    nothing");
             return;
         }
-        OutputReader output = new OutputReader(side.output());
-        ByteBuffer reply = output.reply();
-        out.println("    reply " + hex(reply) + "  " + format.formatReply(reply));
-        for (int i = 0; i < output.eventCount(); i++) {
-            output.nextEvent((type, payload) -> out.println(
-                    "    event " + type + " " + hex(payload) + "  " + format.formatEvent(type, payload.duplicate())));
-        }
-        output.timers(new OutputReader.TimerReader() {
-            @Override
-            public void onSchedule(long timerId, long deadlineNanos) {
-                out.println("    timer " + timerId + " at " + time(deadlineNanos));
-            }
-
-            @Override
-            public void onCancel(long timerId) {
-                out.println("    timer " + timerId + " cancelled");
-            }
-        });
+        Given output = OutputParts.read(side.output());
+out.println("    reply " + hex(output.reply()) + "  " + format.formatReply(ByteBuffer.wrap(output.reply())));
+for (Event event : output.events()) { out.println("    event " + event.type() + " " + hex(event.bytes()) + "  " + format.formatEvent(event.type(), ByteBuffer.wrap(event.bytes()))); }
+for (TimerChange timer : output.timers()) { out.println("    timer " + timer.timerId() + (timer.isScheduled() ? " at " + time(timer.deadlineNanos()) : " cancelled")); }
     }
 
     private static long perSecond(long inputs, long nanos) {

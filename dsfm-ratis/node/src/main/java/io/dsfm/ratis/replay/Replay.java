@@ -1,5 +1,7 @@
 package io.dsfm.ratis.replay;
 
+import java.util.function.Consumer;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
@@ -40,6 +42,7 @@ public final class Replay {
     private final ReplayListener listener;
     private final LongPredicate isDigestWanted;
     private final FallbackTally fallbacks = new FallbackTally();
+    private Consumer<Outcome> results = outcome -> {};
     private long checkpoints;
     /** The last sequence at which the outputs matched a checkpoint. */
     private long agreedSequence;
@@ -87,6 +90,12 @@ public final class Replay {
         } finally {
             runs.forEach(VariantRun::close);
         }
+    }
+
+    /** Like {@link #run()}, and passes on each result in range, in order, up to the first difference. */
+    public ReplayEnd run(Consumer<Outcome> onResult) throws IOException, DamagedDataException, ReplayException {
+        results = onResult;
+        return run();
     }
 
     private ReplayEnd replay() throws IOException, DamagedDataException, ReplayException {
@@ -174,7 +183,7 @@ public final class Replay {
                 snapshotSequence = answer.sequence();
             }
             if (answer.sequence() >= range.from()) {
-                listener.onResult(step.outcome());
+                results.accept(step.outcome());
             }
             if (range.isReported(answer.sequence())) {
                 report(last);

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.replay;
 
-import io.dsfm.ratis.core.Outcome;
 
 /**
  * Receives the progress and findings of a replay.
@@ -15,12 +14,9 @@ public interface ReplayListener {
     /** Called after the state is restored and the log is checked, before the first input. */
     void onStart(ReplayStart start);
 
-    /** Receives each result in range, in order, up to the first difference. */
-    default void onResult(Outcome outcome) {}
-
     /** Receives the state digest at a requested sequence. */
-    void onDigest(DigestPoint point);
+    default void onDigest(DigestPoint point) {}
 
     /** Called after each entry. */
-    void onProgress(long index, long sequence);
+    default void onProgress(long index, long sequence) {}
 }

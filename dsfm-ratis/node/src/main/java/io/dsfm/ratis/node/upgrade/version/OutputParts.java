@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Decodes an output into its reply, events and timer changes. */
-final class OutputParts {
+public final class OutputParts {
 
     private OutputParts() {}
 
-    static Given read(byte[] output) {
+    public static Given read(byte[] output) {
         OutputReader reader = new OutputReader(output);
         byte[] reply = bytes(reader.reply());
         List<Event> events = new ArrayList<>(reader.eventCount());
