@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** The text form of commands, queries and results. See {@link #syntax} for the grammar. */
-final class MatchingTextFormat implements TextFormat {
+public class MatchingTextFormat implements TextFormat {
+
+/** A later version extends this format. Others use {@link MatchingApplication#TEXT_FORMAT}. */
+protected MatchingTextFormat() {}
 
     @Override
     public byte[] parseInput(String text) {

@@ -79,7 +79,7 @@ final class ResultCheck {
         }
         expected.begin();
         reference.execute(
-                new Context(one.clientId, result), ByteBuffer.wrap(one.input).asReadOnlyBuffer(), expected);
+                new Context(result.index(), result.sequence(), result.timestampNanos(), one.clientId), ByteBuffer.wrap(one.input).asReadOnlyBuffer(), expected);
         Result wanted = expected.result(result.index(), result.sequence(), result.timestampNanos());
         if (!Arrays.equals(wanted.reply(), result.reply()) || !events(wanted).equals(events(result))) {
             throw new BenchException("wrong result: system=" + name + ", sequence=" + result.sequence()
@@ -106,20 +106,5 @@ final class ResultCheck {
         return firstFailure.get();
     }
 
-    private record Context(long clientId, Result result) implements InputContext {
-        @Override
-        public long index() {
-            return result.index();
-        }
-
-        @Override
-        public long sequence() {
-            return result.sequence();
-        }
-
-        @Override
-        public long timestampNanos() {
-            return result.timestampNanos();
-        }
-    }
+    private record Context(long index, long sequence, long timestampNanos, long clientId) implements InputContext {}
 }

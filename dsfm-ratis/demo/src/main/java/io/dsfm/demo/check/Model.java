@@ -22,25 +22,9 @@ final class Model {
 
     /** Executes the next input, and returns its outputs in the encoding of {@link ResultCodec}. */
     byte[] execute(long clientId, Header header, byte[] input) {
-        machine.execute(new Context(clientId, header), ByteBuffer.wrap(input).asReadOnlyBuffer(), outputs);
+        machine.execute(new Context(header.index(), header.sequence(), header.timestampNanos(), clientId), ByteBuffer.wrap(input).asReadOnlyBuffer(), outputs);
         return outputs.take();
     }
 
-    private record Context(long clientId, Header header) implements InputContext {
-
-        @Override
-        public long index() {
-            return header.index();
-        }
-
-        @Override
-        public long sequence() {
-            return header.sequence();
-        }
-
-        @Override
-        public long timestampNanos() {
-            return header.timestampNanos();
-        }
-    }
+    private record Context(long index, long sequence, long timestampNanos, long clientId) implements InputContext {}
 }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class LobsterConverter {
 
     private final int symbolId;
+private final LobsterCounts counts;
     private final Queue<byte[]> commands;
     private final LobsterBook book = new LobsterBook();
     private final KnownOrders knownOrders = new KnownOrders();
@@ -28,31 +29,11 @@ final class LobsterConverter {
     private boolean isCrossed;
     private long nextOwnId = LobsterMessage.ORDER_ID_END;
 
-    private long unknownOrders;
-    private long executedOutOfTurn;
-    private long levelsFromRows;
-    private long tradedImmediately;
 
-    LobsterConverter(int symbolId, Queue<byte[]> commands) {
+    LobsterConverter(int symbolId, Queue<byte[]> commands, LobsterCounts counts) {
+this.counts = counts;
         this.symbolId = symbolId;
         this.commands = commands;
-    }
-
-    long unknownOrders() {
-        return unknownOrders;
-    }
-
-    long executedOutOfTurn() {
-        return executedOutOfTurn;
-    }
-
-    long levelsFromRows() {
-        return levelsFromRows;
-    }
-
-    /** The number of new orders that traded immediately although the file shows an uncrossed book. */
-    long tradedImmediately() {
-        return tradedImmediately;
     }
 
     /** The number of orders currently held back. */
@@ -133,7 +114,7 @@ final class LobsterConverter {
         for (LobsterRow.Level level : now.levels(side)) {
             boolean isNew = LobsterRow.isWorse(side, level.priceTicks(), seenTicks);
             if (isNew && book.lots(side, level.priceTicks()) == 0 && !isHeldAt(side, level.priceTicks())) {
-                levelsFromRows++;
+                counts.levelsFromRows++;
                 rest(LobsterBook.ANONYMOUS, side, level.priceTicks(), level.lots());
             }
         }
@@ -157,7 +138,7 @@ final class LobsterConverter {
         long lots = order.leftLots;
         order.leftLots = book.take(order.side.opposite(), order.priceTicks, lots);
         if (order.leftLots < lots) {
-            tradedImmediately++;
+            counts.ordersThatTradedAtOnce++;
         }
         if (order.leftLots > 0) {
             book.add(order);
@@ -202,7 +183,7 @@ final class LobsterConverter {
         }
         List<Resting> doubtful = book.doubtful(message.side(), priceTicks);
         if (named == null && doubtful.isEmpty()) {
-            unknownOrders++;
+            counts.messagesAboutUnknownOrders++;
             return;
         }
         long lots = message.lots();
@@ -247,12 +228,12 @@ final class LobsterConverter {
                 || shrunkTicks != KnownOrders.NO_PRICE
                 || !book.doubtful(message.side(), priceTicks).isEmpty();
         if (first == null || !isKnown) {
-            unknownOrders++;
+            counts.messagesAboutUnknownOrders++;
             return;
         }
         if (!book.isBest(message.side(), priceTicks)) {
             // An incoming order would match the better price level instead.
-            executedOutOfTurn++;
+            counts.messagesOutOfTurn++;
             if (named == null && book.doubtful(message.side(), priceTicks).isEmpty()) {
                 book.doubt(message.side(), priceTicks);
             }
@@ -263,7 +244,7 @@ final class LobsterConverter {
         // to.
         boolean isInTurn = first == named || first.isDoubtful && (named == null || named.isDoubtful);
         if (!isInTurn) {
-            executedOutOfTurn++;
+            counts.messagesOutOfTurn++;
         }
         boolean isExact = isInTurn && message.lots() <= first.leftLots;
         Side taker = message.side().opposite();

@@ -25,20 +25,20 @@ public final class LobsterFlow implements OrderFlow, AutoCloseable {
     private static final String MESSAGE = "message";
     private static final String ORDERBOOK = "orderbook";
 
-    private final CsvFile messageFile;
+    final LobsterCounts counts = new LobsterCounts();
+
+private final CsvFile messageFile;
     private final @Nullable CsvFile orderbookFile;
     private final Queue<byte[]> commands = new ArrayDeque<>();
     private final LobsterConverter converter;
 
     private @Nullable LobsterRow lastRow;
     private long messages;
-    private long withoutChange;
-    private long withOrdersHeldBack;
 
     private LobsterFlow(CsvFile messageFile, @Nullable CsvFile orderbookFile, int symbolId, String symbolName) {
         this.messageFile = messageFile;
         this.orderbookFile = orderbookFile;
-        this.converter = new LobsterConverter(symbolId, commands);
+        this.converter = new LobsterConverter(symbolId, commands, counts);
         commands.add(new AddSymbol(symbolId, symbolName).encode());
     }
 
@@ -111,14 +111,14 @@ public final class LobsterFlow implements OrderFlow, AutoCloseable {
         }
         messages++;
         if (message.type() == LobsterMessage.Type.NO_CHANGE) {
-            withoutChange++;
+            counts.messagesWithoutChange++;
         }
         converter.message(message, lastRow, row);
         if (lastRow != null && row != null) {
             converter.view(lastRow, row);
         }
         if (converter.heldBack() > 0) {
-            withOrdersHeldBack++;
+            counts.messagesWithOrdersHeldBack++;
         }
         lastRow = row;
         return true;
@@ -127,45 +127,6 @@ public final class LobsterFlow implements OrderFlow, AutoCloseable {
     /** The number of messages read so far. The reader never reads past the message of the last command returned. */
     public long messages() {
         return messages;
-    }
-
-    /** The number of messages that do not change the visible book: hidden executions, cross trades and halts. */
-    public long messagesWithoutChange() {
-        return withoutChange;
-    }
-
-    /** The number of messages skipped because their order is unknown and no anonymous order rests at their price. */
-    public long messagesAboutUnknownOrders() {
-        return converter.unknownOrders();
-    }
-
-    /**
-     * The number of messages whose row is locked or crossed, and therefore not reproduced. An engine would match the
-     * crossing orders, so they are held back until a row shows an uncrossed book.
-     */
-    public long messagesWithOrdersHeldBack() {
-        return withOrdersHeldBack;
-    }
-
-    /**
-     * The number of new orders that traded immediately although the file shows an uncrossed book; 0 for a consistent
-     * file.
-     */
-    public long ordersThatTradedAtOnce() {
-        return converter.tradedImmediately();
-    }
-
-    /**
-     * The number of executions of an order that an engine would not have matched, because it lacks price or time
-     * priority.
-     */
-    public long messagesOutOfTurn() {
-        return converter.executedOutOfTurn();
-    }
-
-    /** The number of price levels that were imported from a row when they came into view. */
-    public long levelsFromRows() {
-        return converter.levelsFromRows();
     }
 
     @Override

@@ -65,8 +65,8 @@ class LobsterFlowTest {
         try (LobsterFlow flow = LobsterFlow.open(file, 3, "TEST")) {
             assertThat(texts(flow)).containsExactly("add-symbol 3 TEST", "buy 3 10 5@100");
             assertThat(flow.messages()).isEqualTo(5);
-            assertThat(flow.messagesAboutUnknownOrders()).isEqualTo(3);
-            assertThat(flow.messagesWithoutChange()).isEqualTo(1);
+            assertThat(flow.counts.messagesAboutUnknownOrders).isEqualTo(3);
+            assertThat(flow.counts.messagesWithoutChange).isEqualTo(1);
         }
     }
 
@@ -137,7 +137,7 @@ class LobsterFlowTest {
                             "sell 3 " + (OWN + 1) + " 7@101",
                             "cancel " + OWN + " 1",
                             "cancel " + OWN + " 5");
-            assertThat(flow.messagesAboutUnknownOrders()).isEqualTo(1);
+            assertThat(flow.counts.messagesAboutUnknownOrders).isEqualTo(1);
         }
     }
 
@@ -235,7 +235,7 @@ class LobsterFlowTest {
         assertExact(file, 2, 0);
         try (LobsterFlow flow = LobsterFlow.open(file, 3, "TEST")) {
             assertThat(texts(flow)).endsWith("buy 3 9 8@99", "cancel 9 3", "cancel 9 1");
-            assertThat(flow.messagesOutOfTurn()).isEqualTo(2);
+            assertThat(flow.counts.messagesOutOfTurn).isEqualTo(2);
         }
     }
 
@@ -285,9 +285,9 @@ class LobsterFlowTest {
         LobsterReplay replay = new LobsterReplay(depth).passingOverCrossedRows();
         LobsterFlow flow = replay.replay(file, new Engine(new TreeProvider().create()));
         assertThat(replay.rowsCompared()).isEqualTo(flow.messages());
-        assertThat(flow.messagesWithOrdersHeldBack()).isEqualTo(heldBack);
-        assertThat(flow.ordersThatTradedAtOnce()).isZero();
-        assertThat(flow.messagesAboutUnknownOrders()).isZero();
+        assertThat(flow.counts.messagesWithOrdersHeldBack).isEqualTo(heldBack);
+        assertThat(flow.counts.ordersThatTradedAtOnce).isZero();
+        assertThat(flow.counts.messagesAboutUnknownOrders).isZero();
     }
 
     @Test
@@ -296,7 +296,7 @@ class LobsterFlowTest {
 
         try (LobsterFlow flow = LobsterFlow.open(file, 3, "TEST")) {
             assertThat(texts(flow)).endsWith("buy 3 10 5@100", "sell 3 11 6@100");
-            assertThat(flow.ordersThatTradedAtOnce()).isEqualTo(1);
+            assertThat(flow.counts.ordersThatTradedAtOnce).isEqualTo(1);
         }
     }
 
@@ -344,7 +344,7 @@ class LobsterFlowTest {
                             "cancel 10",
                             "cancel " + OWN,
                             "buy 3 " + (OWN + 1) + " 4@98");
-            assertThat(flow.levelsFromRows()).isEqualTo(1);
+            assertThat(flow.counts.levelsFromRows).isEqualTo(1);
         }
     }
 

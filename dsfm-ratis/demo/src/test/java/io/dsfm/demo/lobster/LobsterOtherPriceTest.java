@@ -74,7 +74,7 @@ class LobsterOtherPriceTest {
                 commands++;
             }
             assertThat(commands).isEqualTo(1 + 3);
-            assertThat(flow.messagesAboutUnknownOrders()).isEqualTo(1);
+            assertThat(flow.counts.messagesAboutUnknownOrders).isEqualTo(1);
         }
     }
 

@@ -41,9 +41,9 @@ class LobsterSampleTest {
         LobsterFlow flow = replay.replay(sample, engine);
 
         assertThat(replay.rowsCompared()).isEqualTo(KNOWN_MESSAGES);
-        assertThat(flow.messagesAboutUnknownOrders()).isZero();
-        assertThat(flow.messagesOutOfTurn()).isZero();
-        assertThat(flow.messagesWithoutChange()).isEqualTo(22);
+        assertThat(flow.counts.messagesAboutUnknownOrders).isZero();
+        assertThat(flow.counts.messagesOutOfTurn).isZero();
+        assertThat(flow.counts.messagesWithoutChange).isEqualTo(22);
     }
 
     @ParameterizedTest
@@ -55,8 +55,8 @@ class LobsterSampleTest {
         LobsterFlow flow = replay.replay(shallow, new Engine(new TreeProvider().create()));
 
         assertThat(replay.rowsCompared()).isEqualTo(flow.messages()).isGreaterThan(100);
-        assertThat(flow.messagesAboutUnknownOrders()).isZero();
-        assertThat(flow.levelsFromRows()).isPositive();
+        assertThat(flow.counts.messagesAboutUnknownOrders).isZero();
+        assertThat(flow.counts.levelsFromRows).isPositive();
     }
 
     @ParameterizedTest

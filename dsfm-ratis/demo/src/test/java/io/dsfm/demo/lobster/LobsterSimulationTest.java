@@ -46,9 +46,9 @@ class LobsterSimulationTest {
                     .as("rows of seed %s", seed)
                     .isEqualTo(flow.messages())
                     .isGreaterThan(EVENTS / 20);
-            assertThat(flow.messagesAboutUnknownOrders()).isZero();
-            assertThat(flow.messagesOutOfTurn()).isZero();
-            assertThat(flow.messagesWithoutChange()).isPositive();
+            assertThat(flow.counts.messagesAboutUnknownOrders).isZero();
+            assertThat(flow.counts.messagesOutOfTurn).isZero();
+            assertThat(flow.counts.messagesWithoutChange).isPositive();
         }
     }
 
@@ -62,7 +62,7 @@ class LobsterSimulationTest {
             LobsterFlow flow = replay.replay(messages, new Engine(new TreeProvider().create()));
 
             assertThat(replay.rowsCompared()).as("rows of seed %s", seed).isEqualTo(flow.messages());
-            assertThat(flow.messagesOutOfTurn()).isPositive();
+            assertThat(flow.counts.messagesOutOfTurn).isPositive();
         }
     }
 
@@ -79,7 +79,7 @@ class LobsterSimulationTest {
             LobsterFlow flow = replay.replay(messages, new Engine(new TreeProvider().create()));
 
             assertThat(replay.rowsCompared()).as("rows of seed %s", seed).isEqualTo(flow.messages());
-            assertThat(flow.messagesAboutUnknownOrders())
+            assertThat(flow.counts.messagesAboutUnknownOrders)
                     .as("unknown orders of seed %s", seed)
                     .isZero();
         }
@@ -96,7 +96,7 @@ class LobsterSimulationTest {
             for (byte[] command = flow.next(); command != null; command = flow.next()) {
                 assertThat(engine.execute(1, command).reply().isAccepted()).isTrue();
             }
-            assertThat(flow.messagesAboutUnknownOrders()).isPositive();
+            assertThat(flow.counts.messagesAboutUnknownOrders).isPositive();
         }
     }
 
