@@ -1,6 +1,5 @@
 package io.dsfm.demo;
 
-import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.demo.load.OrderLoad;
 import io.dsfm.demo.report.Progress;
 import io.dsfm.ratis.cluster.LocalCluster;
@@ -8,6 +7,7 @@ import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.thread.Daemons;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +35,8 @@ final class Monitor implements AutoCloseable {
     private record Wins(String variant, long count) {}
 
     private final LocalCluster cluster;
-    private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(2, Daemons.named("demo-background"));
+    private final ScheduledExecutorService timer =
+            Executors.newScheduledThreadPool(2, Daemons.named("demo-background"));
     private final Map<InstanceKey, Wins> wins = new ConcurrentHashMap<>();
     private volatile String leader = "-";
     private long lastAcknowledged;

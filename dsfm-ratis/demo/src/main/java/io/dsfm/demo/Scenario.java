@@ -1,6 +1,5 @@
 package io.dsfm.demo;
 
-import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.demo.fault.Fault;
 import io.dsfm.demo.load.Gate;
 import io.dsfm.ratis.client.GroupClientException;
@@ -12,6 +11,7 @@ import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.harness.load.LatencyRecorder;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.sample.matching.MatchingApplication;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.dsfm.demo;
 
-import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.cluster.ClusterException;
@@ -9,6 +8,7 @@ import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.Pace;
 import io.dsfm.ratis.harness.load.Throttle;
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.sample.matching.flow.OrderFlow;
 import java.time.Duration;
@@ -49,7 +49,8 @@ final class StayUp {
 
     /** Runs until the thread is interrupted. */
     void run() throws InterruptedException {
-        ScheduledExecutorService restarts = Executors.newSingleThreadScheduledExecutor(Daemons.named("demo-background"));
+        ScheduledExecutorService restarts =
+                Executors.newSingleThreadScheduledExecutor(Daemons.named("demo-background"));
         cluster.onDeath(death -> {
             events.accept(death.node() + " has exited and will be restarted in " + RESTART_SECONDS + " s");
             restarts.schedule(() -> restart(cluster.node(death.node())), RESTART_SECONDS, TimeUnit.SECONDS);

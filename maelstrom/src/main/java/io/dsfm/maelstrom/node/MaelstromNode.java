@@ -1,6 +1,5 @@
 package io.dsfm.maelstrom.node;
 
-import io.dsfm.ratis.thread.Daemons;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,6 +10,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -79,13 +79,13 @@ public final class MaelstromNode implements AutoCloseable {
 
     private static void exit(int code) {
         Daemons.start("exit-deadline", () -> {
-                            try {
-                                Thread.sleep(CLOSE_MILLIS);
-                            } catch (InterruptedException e) {
-                                Thread.currentThread().interrupt();
-                            }
-                            Runtime.getRuntime().halt(code);
-                        });
+            try {
+                Thread.sleep(CLOSE_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            Runtime.getRuntime().halt(code);
+        });
         System.exit(code);
     }
 

@@ -1,7 +1,7 @@
 package io.dsfm.maelstrom.node;
 
-import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.maelstrom.protocol.Message;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ final class PeerInbox implements AutoCloseable {
         this.answers = answers;
         this.timer = timer;
         this.order = new Resequencer<>(holdNanos);
-        this.executor = Executors.newSingleThreadExecutor(Daemons.named( "peer-rpc-" + node));
+        this.executor = Executors.newSingleThreadExecutor(Daemons.named("peer-rpc-" + node));
     }
 
     /** Runs a task on this peer's thread, unless closed. */

@@ -1,10 +1,10 @@
 package io.dsfm.maelstrom.node;
 
-import io.dsfm.ratis.thread.Daemons;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.Message;
 import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ final class PeerRpc implements AutoCloseable {
     private final Map<String, Outbound> outbound = new HashMap<>();
     private final Map<String, PeerInbox> inbound = new HashMap<>();
     private final ScheduledThreadPoolExecutor timer =
-            new ScheduledThreadPoolExecutor(1, Daemons.named( "peer-rpc-timer"));
+            new ScheduledThreadPoolExecutor(1, Daemons.named("peer-rpc-timer"));
     private volatile boolean isClosed;
 
     /** Receives messages from peers. Must not block for long. */

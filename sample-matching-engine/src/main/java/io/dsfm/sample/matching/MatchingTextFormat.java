@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 /** The text form of commands, queries and results. See {@link #syntax} for the grammar. */
 public class MatchingTextFormat implements TextFormat {
 
-/** A later version extends this format. Others use {@link MatchingApplication#TEXT_FORMAT}. */
-protected MatchingTextFormat() {}
+    /** A later version extends this format. Others use {@link MatchingApplication#TEXT_FORMAT}. */
+    protected MatchingTextFormat() {}
 
     @Override
     public byte[] parseInput(String text) {

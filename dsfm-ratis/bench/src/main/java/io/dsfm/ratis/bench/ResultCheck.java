@@ -79,7 +79,9 @@ final class ResultCheck {
         }
         expected.begin();
         reference.execute(
-                new Context(result.index(), result.sequence(), result.timestampNanos(), one.clientId), ByteBuffer.wrap(one.input).asReadOnlyBuffer(), expected);
+                new Context(result.index(), result.sequence(), result.timestampNanos(), one.clientId),
+                ByteBuffer.wrap(one.input).asReadOnlyBuffer(),
+                expected);
         Result wanted = expected.result(result.index(), result.sequence(), result.timestampNanos());
         if (!Arrays.equals(wanted.reply(), result.reply()) || !events(wanted).equals(events(result))) {
             throw new BenchException("wrong result: system=" + name + ", sequence=" + result.sequence()

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.NodeConnector;
@@ -11,6 +10,7 @@ import io.dsfm.ratis.proto.Member;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.Welcome;
+import io.dsfm.ratis.thread.Daemons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.node.NodeStartException;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;

@@ -1,13 +1,13 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.node.results.store.OutcomeCodec;
-import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.cli.ReplayVariants.Named;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.node.results.store.OutcomeCodec;
 import io.dsfm.ratis.node.upgrade.version.Builds;
 import io.dsfm.ratis.node.upgrade.version.ComparedVersions;
 import io.dsfm.ratis.preflight.VariantCheck;
@@ -143,8 +143,7 @@ final class ReplayCommand extends DsfmCommand {
             ReplayReport report = json
                     ? new ReplayJson(out, err, chosen.get(0).textFormat())
                     : new ReplayText(out, err, data.identity(), chosen.get(0).textFormat(), System::nanoTime);
-            ReplayEnd end =
-                    run(new Replay(data, chosen, others, range, outputBytes, report), target);
+            ReplayEnd end = run(new Replay(data, chosen, others, range, outputBytes, report), target);
             report.onEnd(end);
             return (end.difference().isEmpty() ? ExitCode.OK : ExitCode.DIVERGENCE).code();
         } catch (UncheckedIOException e) {
@@ -161,8 +160,7 @@ final class ReplayCommand extends DsfmCommand {
     /**
      * Runs the replay and writes its results if requested. An existing file is replaced only if the replay succeeds.
      */
-    private ReplayEnd run(Replay replay, @Nullable OutputTarget target)
-            throws Exception {
+    private ReplayEnd run(Replay replay, @Nullable OutputTarget target) throws Exception {
         if (results == null) {
             return replay.run();
         }
@@ -180,9 +178,14 @@ final class ReplayCommand extends DsfmCommand {
     }
 
     private static void write(Outcome outcome, OutputStream out) {
-try { out.write(OutcomeCodec.encode(outcome)); } catch (IOException e) { throw new UncheckedIOException("the results cannot be written: " + e.getMessage(), e); } }
+        try {
+            out.write(OutcomeCodec.encode(outcome));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the results cannot be written: " + e.getMessage(), e);
+        }
+    }
 
-private OutputTarget target(String file) throws CommandException {
+    private OutputTarget target(String file) throws CommandException {
         try {
             return OutputTarget.of(PathText.onCommandLine(file));
         } catch (IOException | InvalidPathException e) {

@@ -1,19 +1,19 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.node.upgrade.version.OutputParts;
-import io.dsfm.statemachine.VersionDifference.Given;
-import io.dsfm.statemachine.VersionDifference.TimerChange;
 import static io.dsfm.ratis.cli.ReplayReport.hex;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dsfm.ratis.node.upgrade.version.OutputParts;
 import io.dsfm.ratis.replay.Difference;
 import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayEnd;
 import io.dsfm.ratis.replay.ReplayStart;
 import io.dsfm.ratis.replay.ReplayedInput;
 import io.dsfm.statemachine.TextFormat;
+import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -120,8 +120,14 @@ final class ReplayJson implements ReplayReport {
             ArrayNode events = node.putArray("events");
             output.events().forEach(event -> json.addEvent(events, event.type(), event.bytes()));
             ArrayNode timers = node.putArray("timers");
-            for (TimerChange timer : output.timers()) { ObjectNode change = timers.addObject().put("timerId", timer.timerId());
-if (timer.isScheduled()) { change.put("deadlineNanos", timer.deadlineNanos()); } else { change.put("cancelled", true); } }
+            for (TimerChange timer : output.timers()) {
+                ObjectNode change = timers.addObject().put("timerId", timer.timerId());
+                if (timer.isScheduled()) {
+                    change.put("deadlineNanos", timer.deadlineNanos());
+                } else {
+                    change.put("cancelled", true);
+                }
+            }
         }
         return node;
     }

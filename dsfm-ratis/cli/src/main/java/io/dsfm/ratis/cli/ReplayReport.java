@@ -19,6 +19,6 @@ interface ReplayReport extends ReplayListener {
     }
 
     static String hex(byte[] bytes) {
- return HexFormat.of().formatHex(bytes);
+        return HexFormat.of().formatHex(bytes);
     }
 }

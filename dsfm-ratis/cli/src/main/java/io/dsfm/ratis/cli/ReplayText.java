@@ -1,18 +1,18 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.node.upgrade.version.OutputParts;
-import io.dsfm.statemachine.VersionDifference.Given;
-import io.dsfm.statemachine.VersionDifference.TimerChange;
-import io.dsfm.statemachine.VersionDifference.Event;
 import static io.dsfm.ratis.cli.ReplayReport.hex;
 
 import io.dsfm.ratis.directory.DataIdentity;
+import io.dsfm.ratis.node.upgrade.version.OutputParts;
 import io.dsfm.ratis.replay.Difference;
 import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayEnd;
 import io.dsfm.ratis.replay.ReplayStart;
 import io.dsfm.ratis.replay.ReplayedInput;
 import io.dsfm.statemachine.TextFormat;
+import io.dsfm.statemachine.VersionDifference.Event;
+import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -175,9 +175,15 @@ final class ReplayText implements ReplayReport {
             return;
         }
         Given output = OutputParts.read(side.output());
-out.println("    reply " + hex(output.reply()) + "  " + format.formatReply(ByteBuffer.wrap(output.reply())));
-for (Event event : output.events()) { out.println("    event " + event.type() + " " + hex(event.bytes()) + "  " + format.formatEvent(event.type(), ByteBuffer.wrap(event.bytes()))); }
-for (TimerChange timer : output.timers()) { out.println("    timer " + timer.timerId() + (timer.isScheduled() ? " at " + time(timer.deadlineNanos()) : " cancelled")); }
+        out.println("    reply " + hex(output.reply()) + "  " + format.formatReply(ByteBuffer.wrap(output.reply())));
+        for (Event event : output.events()) {
+            out.println("    event " + event.type() + " " + hex(event.bytes()) + "  "
+                    + format.formatEvent(event.type(), ByteBuffer.wrap(event.bytes())));
+        }
+        for (TimerChange timer : output.timers()) {
+            out.println("    timer " + timer.timerId()
+                    + (timer.isScheduled() ? " at " + time(timer.deadlineNanos()) : " cancelled"));
+        }
     }
 
     private static long perSecond(long inputs, long nanos) {

@@ -22,7 +22,10 @@ final class Model {
 
     /** Executes the next input, and returns its outputs in the encoding of {@link ResultCodec}. */
     byte[] execute(long clientId, Header header, byte[] input) {
-        machine.execute(new Context(header.index(), header.sequence(), header.timestampNanos(), clientId), ByteBuffer.wrap(input).asReadOnlyBuffer(), outputs);
+        machine.execute(
+                new Context(header.index(), header.sequence(), header.timestampNanos(), clientId),
+                ByteBuffer.wrap(input).asReadOnlyBuffer(),
+                outputs);
         return outputs.take();
     }
 

@@ -1,6 +1,5 @@
 package io.dsfm.demo.fault;
 
-import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.demo.load.Gate;
 import io.dsfm.demo.load.ResultListener;
 import io.dsfm.ratis.cluster.ClusterException;
@@ -10,6 +9,7 @@ import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.cluster.WarmUpMode;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.thread.Daemons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

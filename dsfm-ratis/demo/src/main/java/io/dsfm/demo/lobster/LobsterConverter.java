@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class LobsterConverter {
 
     private final int symbolId;
-private final LobsterCounts counts;
+    private final LobsterCounts counts;
     private final Queue<byte[]> commands;
     private final LobsterBook book = new LobsterBook();
     private final KnownOrders knownOrders = new KnownOrders();
@@ -29,9 +29,8 @@ private final LobsterCounts counts;
     private boolean isCrossed;
     private long nextOwnId = LobsterMessage.ORDER_ID_END;
 
-
     LobsterConverter(int symbolId, Queue<byte[]> commands, LobsterCounts counts) {
-this.counts = counts;
+        this.counts = counts;
         this.symbolId = symbolId;
         this.commands = commands;
     }

@@ -27,7 +27,7 @@ public final class LobsterFlow implements OrderFlow, AutoCloseable {
 
     final LobsterCounts counts = new LobsterCounts();
 
-private final CsvFile messageFile;
+    private final CsvFile messageFile;
     private final @Nullable CsvFile orderbookFile;
     private final Queue<byte[]> commands = new ArrayDeque<>();
     private final LobsterConverter converter;

@@ -1,6 +1,5 @@
 package io.dsfm.demo.remote;
 
-import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.demo.check.ResultCodec;
 import io.dsfm.demo.load.GroupEntry;
 import io.dsfm.demo.load.OrderEntry;
@@ -10,6 +9,7 @@ import io.dsfm.demo.remote.Frame.Kind;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.EOFException;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

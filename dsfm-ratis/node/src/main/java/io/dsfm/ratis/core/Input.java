@@ -44,7 +44,17 @@ public sealed interface Input {
                 boolean skip,
                 int offset,
                 int length) {
-            this(clientId, sessionId, requestNumber, acknowledgedThrough, skip, offset, length, ReleaseLevel.LOCAL, Owner.NONE, null);
+            this(
+                    clientId,
+                    sessionId,
+                    requestNumber,
+                    acknowledgedThrough,
+                    skip,
+                    offset,
+                    length,
+                    ReleaseLevel.LOCAL,
+                    Owner.NONE,
+                    null);
         }
     }
 

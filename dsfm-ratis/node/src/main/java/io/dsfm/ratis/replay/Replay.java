@@ -1,13 +1,12 @@
 package io.dsfm.ratis.replay;
 
-import java.util.function.Consumer;
-import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.FallbackTally;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.replay.ReplayException.Kind;
 import io.dsfm.ratis.replay.VariantRun.Step;
 import io.dsfm.ratis.replay.stored.StoredData;
@@ -17,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.replay;
 
-
 /**
  * Receives the progress and findings of a replay.
  *

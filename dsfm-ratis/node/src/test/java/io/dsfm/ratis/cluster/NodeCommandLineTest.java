@@ -30,7 +30,8 @@ class NodeCommandLineTest {
 
     @Test
     void startsATetheredNodeWithItsConfigurationAndHeap() {
-        List<String> command = NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of());
+        List<String> command =
+                NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of());
 
         assertThat(command).contains("-Xmx512m", "-XX:+CrashOnOutOfMemoryError", "io.dsfm.ratis.cluster.TetheredNode");
         assertThat(command).endsWith("node", "--config", "/data/n1/node.yaml");
@@ -40,7 +41,8 @@ class NodeCommandLineTest {
 
     @Test
     void givesOnceWhatTheLibrariesNeed() {
-        List<String> command = NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of());
+        List<String> command =
+                NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of());
 
         assertThat(command).containsOnlyOnce("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED");
         assertThat(JvmFlags.required(22)).noneMatch(flag -> flag.contains("unsafe"));
@@ -50,8 +52,12 @@ class NodeCommandLineTest {
     /** Of two that say different things, a JVM goes by the last. */
     @Test
     void flagsForTheNodesComeBehindThoseOfThisProcess() {
-        List<String> command =
-                NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of("-Da.property=1", "-Xmx256m"));
+        List<String> command = NodeCommandLine.of(
+                Path.of("/data/n1/node.yaml"),
+                false,
+                WarmUpMode.BACKGROUND,
+                512,
+                List.of("-Da.property=1", "-Xmx256m"));
 
         assertThat(command.indexOf("-Xmx256m")).isGreaterThan(command.indexOf("-Xmx512m"));
         assertThat(command.indexOf("-Da.property=1"))

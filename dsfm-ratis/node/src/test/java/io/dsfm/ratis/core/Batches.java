@@ -51,7 +51,8 @@ final class Batches {
     }
 
     Batches skip(long clientId, long sessionId, long number, Owner owner) {
-        return add(new Input.Submit(clientId, sessionId, number, 0, true, bytes.size(), 0, ReleaseLevel.LOCAL, owner, null));
+        return add(new Input.Submit(
+                clientId, sessionId, number, 0, true, bytes.size(), 0, ReleaseLevel.LOCAL, owner, null));
     }
 
     Batches add(Input input) {

@@ -282,7 +282,8 @@ final class InputBatchCodecTest {
                                     offset,
                                     random.nextInt(100),
                                     ReleaseLevel.LOCAL,
-                                    owner(random), null);
+                                    owner(random),
+                                    null);
                     });
         }
         return inputs;

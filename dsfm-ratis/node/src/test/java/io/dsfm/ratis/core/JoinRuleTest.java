@@ -20,11 +20,14 @@ final class JoinRuleTest {
         JoinRule admission = admission(3);
 
         answer(admission, 1, fresh(11));
-        assertThat(admission.decide(false, Founders.MAJORITY)).as("the third may have data").isNull();
+        assertThat(admission.decide(false, Founders.MAJORITY))
+                .as("the third may have data")
+                .isNull();
         assertThat(admission.decide(true, Founders.MAJORITY)).as("asked once").isNull();
         answer(admission, 1, fresh(11));
 
-        assertThat(admission.decide(true, Founders.MAJORITY)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L)));
+        assertThat(admission.decide(true, Founders.MAJORITY))
+                .isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L)));
     }
 
     @Test
@@ -40,7 +43,8 @@ final class JoinRuleTest {
 
     @Test
     void aGroupOfOneStartsAtOnce() {
-        assertThat(admission(1).decide(false, Founders.MAJORITY)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L)));
+        assertThat(admission(1).decide(false, Founders.MAJORITY))
+                .isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L)));
     }
 
     @Test
@@ -113,7 +117,9 @@ final class JoinRuleTest {
         JoinRule admission = admission(3);
 
         answer(admission, 1, full(4, LAST, true));
-        assertThat(admission.decide(true, Founders.MAJORITY)).as("the other may have had its vote").isNull();
+        assertThat(admission.decide(true, Founders.MAJORITY))
+                .as("the other may have had its vote")
+                .isNull();
         answer(admission, 2, full(3, new EntryId(3, 20), false));
 
         assertThat(admission.decide(true, Founders.MAJORITY)).isEqualTo(new Rejoin(GROUP, 4, LAST));
@@ -215,7 +221,8 @@ final class JoinRuleTest {
         answer(admission, 1, fresh(11));
         answer(admission, 2, fresh(12));
 
-        assertThat(admission.decide(true, Founders.MAJORITY)).isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L, 12L, 13L)));
+        assertThat(admission.decide(true, Founders.MAJORITY))
+                .isEqualTo(new Bootstrap(JoinState.NO_IDENTITY, Set.of(10L, 11L, 12L, 13L)));
     }
 
     private static JoinRule admission(int nodes) {

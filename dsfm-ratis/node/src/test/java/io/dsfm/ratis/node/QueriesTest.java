@@ -225,7 +225,16 @@ final class QueriesTest {
         for (String text : texts) {
             byte[] input = input(text);
             inputs.add(new Input.Submit(
-                    CLIENT, sink.session, inputs.size() + 1, 0, false, bytes.size(), input.length, ReleaseLevel.LOCAL, Owner.NONE, null));
+                    CLIENT,
+                    sink.session,
+                    inputs.size() + 1,
+                    0,
+                    false,
+                    bytes.size(),
+                    input.length,
+                    ReleaseLevel.LOCAL,
+                    Owner.NONE,
+                    null));
             bytes.writeBytes(input);
         }
         append(InputBatch.of(1, index, 0, inputs, bytes.toByteArray()));

@@ -79,7 +79,8 @@ final class WarmUpTest {
                 .with(certificates.node("orders", "n1", NodeConfig.ClientCertificates.REQUIRED));
         NodeTls tls = NodeTls.load(config, "test");
 
-        assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls.amongItself(config)))
+        assertThat(WarmUp.run(
+                        directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls.amongItself(config)))
                 .isGreaterThanOrEqualTo(4);
         // The three are nobody else's nodes: a certificate for each of them there is not.
         assertThat(WarmUp.run(directory.resolve("scratch"), Duration.ofMillis(1), Duration.ZERO, tls))
@@ -121,7 +122,8 @@ final class WarmUpTest {
         Path scratch = Files.createDirectories(directory.resolve("scratch/warm-up-1"));
         Files.writeString(scratch.resolve("left"), "over");
 
-        assertThat(WarmUp.run(scratch.getParent(), Duration.ofMillis(1), Duration.ZERO, null)).isPositive();
+        assertThat(WarmUp.run(scratch.getParent(), Duration.ofMillis(1), Duration.ZERO, null))
+                .isPositive();
 
         assertThat(scratch.getParent()).doesNotExist();
     }

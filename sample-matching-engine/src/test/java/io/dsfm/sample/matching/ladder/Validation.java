@@ -1,7 +1,7 @@
 package io.dsfm.sample.matching.ladder;
 
-import io.dsfm.statemachine.StateMachine;
 import io.dsfm.sample.matching.domain.StateDigest;
+import io.dsfm.statemachine.StateMachine;
 
 /** Checks every invariant and recomputes the digest from scratch. */
 final class Validation {
@@ -18,10 +18,10 @@ final class Validation {
     }
 
     static void validate(StateMachine engine) {
- new Validation(((LadderMatchingEngine) engine).state).walk();
- }
+        new Validation(((LadderMatchingEngine) engine).state).walk();
+    }
 
- private void walk() {
+    private void walk() {
         for (int i = 0; i < state.books.count(); i++) {
             Book book = state.books.at(i);
             check(i == 0 || state.books.at(i - 1).symbolId < book.symbolId, "a symbol is out of order", book.symbolId);

@@ -1,9 +1,9 @@
 package io.dsfm.sample.matching.tree;
 
-import io.dsfm.statemachine.StateMachine;
 import io.dsfm.sample.matching.domain.Answer;
 import io.dsfm.sample.matching.domain.Counters;
 import io.dsfm.sample.matching.domain.StateDigest;
+import io.dsfm.statemachine.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,8 +13,8 @@ final class Validation {
     private Validation() {}
 
     static void validate(StateMachine machine) {
-TreeMatchingEngine engine = (TreeMatchingEngine) machine;
-Counters counters = engine.counters();
+        TreeMatchingEngine engine = (TreeMatchingEngine) machine;
+        Counters counters = engine.counters();
         StateDigest computed = new StateDigest();
         List<Order> walked = new ArrayList<>();
         for (Book book : engine.books.values()) {
@@ -50,7 +50,7 @@ Counters counters = engine.counters();
         }
     }
 
-        /** Checks all levels and returns their orders. */
+    /** Checks all levels and returns their orders. */
     private static List<Order> validate(Queues queues) {
         List<Order> walked = new ArrayList<>();
         queues.levels().forEach((priceTicks, level) -> {
@@ -69,7 +69,10 @@ Counters counters = engine.counters();
             Answer.Level kept = new Answer.Level(priceTicks, shownLots, walked.size() - before);
             check(level.summary().equals(kept), "a level was miscounted", priceTicks);
         });
-        check(walked.size() == queues.orders(), "orders were miscounted", queues.orders() + ", walked=" + walked.size());
+        check(
+                walked.size() == queues.orders(),
+                "orders were miscounted",
+                queues.orders() + ", walked=" + walked.size());
         return walked;
     }
 
@@ -81,8 +84,7 @@ Counters counters = engine.counters();
             check(orders.byKey.get(order.key) == order, "an order cannot be looked up", order.key);
             walked++;
             if (order.hasDeadline()) {
-                check(
-                        orders.byTimer.get(order.timerId) == order, "a timer does not map to its order", order.timerId);
+                check(orders.byTimer.get(order.timerId) == order, "a timer does not map to its order", order.timerId);
                 timers++;
             }
         }
@@ -90,7 +92,7 @@ Counters counters = engine.counters();
         check(timers == orders.byTimer.size(), "a timer has no order", orders.byTimer.size());
     }
 
- private static void check(boolean condition, String broken, Object where) {
+    private static void check(boolean condition, String broken, Object where) {
         if (!condition) {
             throw new IllegalStateException(broken + ": where=" + where);
         }

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.node.log;
 
-import io.dsfm.ratis.core.Owner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.peers.jraft;
 
-import io.dsfm.ratis.thread.Daemons;
 import com.alipay.sofa.jraft.RouteTable;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -8,6 +7,7 @@ import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.CliOptions;
 import com.alipay.sofa.jraft.rpc.impl.cli.CliClientServiceImpl;
 import io.dsfm.ratis.peers.ClusterClient;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -28,7 +28,8 @@ final class JRaftClient implements ClusterClient {
 
     private final Configuration configuration;
     private final CliClientServiceImpl service = new CliClientServiceImpl();
-    private final ScheduledExecutorService retries = Executors.newSingleThreadScheduledExecutor(Daemons.named("retries"));
+    private final ScheduledExecutorService retries =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("retries"));
     private final Thread search = Daemons.named("leader search").newThread(this::searchLeader);
     private volatile @Nullable PeerId leader;
     private volatile boolean closed;
