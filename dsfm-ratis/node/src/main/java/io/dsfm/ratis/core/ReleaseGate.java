@@ -234,6 +234,10 @@ public class ReleaseGate {
         return isLeader && hasLease;
     }
 
+    boolean isLeader() {
+        return isLeader;
+    }
+
     private boolean isFinal(long index, ReleaseLevel level) {
         return index <= commitIndex || level != ReleaseLevel.COMMITTED && index <= coveredIndex;
     }

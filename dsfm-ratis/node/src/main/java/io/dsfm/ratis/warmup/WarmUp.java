@@ -124,7 +124,7 @@ public final class WarmUp {
     }
 
     /**
-     * Like {@link #run(Path, Duration, NodeTls)}, with a period of load so that the JVM can profile a busy group.
+     * Like {@link #run(Path, Duration, Duration, NodeTls)}, for a JVM that is to profile a busy group.
      *
      * @param load how long to send requests
      * @return the number of leader changes; 0 if any part failed
