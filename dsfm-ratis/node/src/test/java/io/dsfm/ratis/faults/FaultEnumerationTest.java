@@ -78,7 +78,8 @@ final class FaultEnumerationTest {
     @Test
     void guaranteesHoldWhereverAProtocolIsInterrupted() {
         List<String> selected = CASES.isEmpty() || CASES.equals("all") ? List.of("") : List.of(CASES.split(",", -1));
-        run(Case.withoutFault(Protocol.ADD, 1)); // loads the classes, which would stall many cases at the same time
+        // Alone, because it loads the classes, which would stall many cases at the same time.
+        assertThat(run(Case.withoutFault(Protocol.ADD, 1)).failure()).isNull();
         List<Outcome> outcomes = new ArrayList<>(runAll("without faults", withoutFaults(selected)));
         List<Case> cases = new ArrayList<>();
         outcomes.forEach(outcome -> cases.addAll(withFaults(outcome)));

@@ -212,7 +212,7 @@ public final class SnapshotStore {
         DurableFile.force(directory.snapshots());
         synchronized (this) {
             if (latestIndex() <= stored.index()) {
-                latest = handle;
+                latest = handle.renamed();
             }
         }
         return stored;

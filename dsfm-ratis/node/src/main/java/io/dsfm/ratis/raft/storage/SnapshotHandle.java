@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A snapshot as Ratis sends it to a follower, which verifies it against a checksum. */
 public record SnapshotHandle(SnapshotName name, SingleFileSnapshotInfo info) {
 
-    /** Reads {@code content}, which has that name or will get it, to compute the checksum. */
+    /** Reads {@code content} to compute the checksum. If it lacks that name yet, {@link #renamed} must follow. */
     public static SnapshotHandle of(SnapshotName name, Path content) throws IOException {
         return new SnapshotHandle(name, info(name, MD5FileUtil.computeMd5ForFile(content.toFile())));
     }
@@ -20,6 +20,11 @@ public record SnapshotHandle(SnapshotName name, SingleFileSnapshotInfo info) {
     /** Reads nothing. The checksum is computed while the snapshot is sent. */
     public static SnapshotHandle unread(SnapshotName name) {
         return new SnapshotHandle(name, info(name, null));
+    }
+
+    /** Returns the handle to use once the file has its name. Ratis reads the size when a handle is created. */
+    public SnapshotHandle renamed() {
+        return new SnapshotHandle(name, info(name, info.getFile().getFileDigest()));
     }
 
     /** Writes the {@link SnapshotName#checksumFile}. */
