@@ -16,5 +16,9 @@ if (($(getconf _NPROCESSORS_ONLN) <= 4)); then
     flags+=(-XX:InlineSmallCode=500 -XX:FreqInlineSize=100)
 fi
 
+# As in a deployment, the nodes load the ledger and its libraries in a class loader of their own, which meters the calls.
+libraries=$(tr : '\n' <"$here/target/class-path" | grep -E '/(dsfm-service|protobuf-java|rocksdbjni)-[^/]*$' | paste -sd: -)
+flags+=("-Ddsfm.classpath=$here/target/classes:$libraries")
+
 "${JAVA_HOME:+$JAVA_HOME/bin/}java" "${flags[@]}" -Xmx1g "-Ddsfm.bench.scratch=$scratch" \
     -cp "$here/target/classes:$(<"$here/target/class-path")" io.dsfm.ratis.ledger.LedgerBench "$@"
