@@ -135,19 +135,19 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     }
 
     @Override
-    public void onLeaderChanged(long term, @Nullable String leader, boolean isSelf) {
+    public void onLeaderChanged(long term, String leader) {
         parts.execution.flushes().onLeaderChanged(term); // no flush delay until the first entry is committed
-        if (!isSelf) {
+        if (!leader.equals(parts.config.node())) {
             onLeader(term, false);
         }
         announce(parts.members.leader(leader));
     }
 
     @Override
-    public void onLeaderReady(long term, String self, boolean leads) {
+    public void onLeaderReady(long term, boolean leads) {
         onLeader(term, leads);
         if (leads) {
-            announce(parts.members.leader(self));
+            announce(parts.members.leader(parts.config.node()));
         }
     }
 

@@ -38,8 +38,8 @@ public interface ElectionControl {
     void abandonElection() throws IOException;
 
     /**
-     * Durably advances this node to {@code term} with a vote for itself, so that it cannot vote for another node in
-     * that term or an earlier one.
+     * Durably advances this node to {@code term} with a vote for itself, unless it has voted in that term or passed it.
+     * It then cannot cast a new vote in that term or an earlier one.
      */
     void advanceTerm(long term) throws IOException;
 

@@ -40,7 +40,7 @@ public interface Membership {
     boolean hasOrWillHave(String node);
 
     /**
-     * Changes the members, provided that this node leads and this view is still current (compare-and-set). Completes
+     * Changes the members, provided that this node leads and the members are still these (compare-and-set). Completes
      * when the change is committed, by which time a new node has almost caught up. Fails with a
      * {@link java.util.concurrent.TimeoutException} if a new node makes no progress. After any failure, another leader may
      * still complete the change.

@@ -30,12 +30,12 @@ public interface RaftListener {
     @Nullable
     SnapshotHandle latestSnapshot();
 
-    /** Whether the listener has already read this entry from the log, so that {@link #onAppended} is skipped. */
+    /** Whether to skip {@link #onAppended} for an entry that is known. Under the log's lock, or on the apply thread. */
     boolean holds(long term, long index);
 
     /**
-     * An entry is being appended, in log order and under the log's lock. A truncation is not reported: it shows as an
-     * index that was seen before. The bytes must not be modified.
+     * An entry is being appended, in log order and under the log's lock. The bytes must not be modified. A
+     * truncation is not reported: a repeated index implies one, and {@link LogReader#termAt} shows any other.
      */
     void onAppended(long term, long index, byte[] inputs) throws IOException;
 
@@ -45,7 +45,7 @@ public interface RaftListener {
     /** The group's first inputs are committed. The id is unique, and equal on all nodes. On the apply thread. */
     void onGroupId(long groupId);
 
-    /** A quorum has fsynced the entry, and so has this node. On the apply thread. */
+    /** The entry is committed, with the process's {@link Durability}. On the apply thread. */
     void onCommitted(long term, long index, ByteBuffer inputs) throws IOException;
 
     /** An entry without inputs is committed, such as the first of each term. On the apply thread. */
@@ -61,12 +61,12 @@ public interface RaftListener {
     CompletableFuture<byte[]> onQuery(byte[] query);
 
     /** A new leader is known, which may be this node before it is ready. Under the replica's lock. */
-    void onLeaderChanged(long term, @Nullable String leader, boolean isSelf);
+    void onLeaderChanged(long term, String leader);
 
     /** This node has applied an entry of its own term, and {@code leads} unless deposed since. On the apply thread. */
-    void onLeaderReady(long term, String self, boolean leads);
+    void onLeaderReady(long term, boolean leads);
 
-    /** This node has stepped down. Under the replica's lock. */
+    /** This node has stepped down. Under the replica's lock, except at shutdown. */
     void onSteppedDown(long term);
 
     /**
@@ -78,6 +78,6 @@ public interface RaftListener {
     /** Loads the installed snapshot, on the apply thread, and returns its last entry. */
     EntryId onInstalled() throws IOException;
 
-    /** The replica is closing, and reports no more commits. On the apply thread. */
+    /** The replica is closing, and reports no more commits. On the apply thread, unless that has failed. */
     void onClosing() throws InterruptedException;
 }

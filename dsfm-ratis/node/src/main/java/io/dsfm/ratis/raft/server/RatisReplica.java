@@ -60,6 +60,7 @@ public final class RatisReplica implements Raft {
     private final NodeConfig config;
     private final RaftDirectory directory;
     private final ReplicationDelay delay;
+    private final Durability durability = Durability.ofProcess();
     private final RatisElections elections;
     private final LogReader reader = new RatisLogReader(this);
     private final ClientId clientId = ClientId.randomId();
@@ -84,7 +85,6 @@ public final class RatisReplica implements Raft {
     public void build(
             MemberList members, boolean isNonVoter, int entryBytesMax, RaftListener listener, PeerWiring wiring)
             throws IOException {
-        Durability durability = Durability.ofProcess();
         if (durability == Durability.RELAXED) {
             LOG.warn(
                     "the log is not fsynced before results are released, so a power failure can lose committed results;"

@@ -12,7 +12,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -204,9 +203,8 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     }
 
     @Override
-    public void notifyLeaderChanged(RaftGroupMemberId member, @Nullable RaftPeerId leader) {
-        listener.onLeaderChanged(
-                division.getInfo().getCurrentTerm(), Objects.toString(leader, null), getId().equals(leader));
+    public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        listener.onLeaderChanged(division.getInfo().getCurrentTerm(), leader.toString());
     }
 
     @Override
@@ -217,7 +215,7 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
     @Override
     public void notifyLeaderReady() {
         boolean leads = division.getInfo().isLeader();
-        listener.onLeaderReady(division.getInfo().getCurrentTerm(), getId().toString(), leads);
+        listener.onLeaderReady(division.getInfo().getCurrentTerm(), leads);
     }
 
     @Override
