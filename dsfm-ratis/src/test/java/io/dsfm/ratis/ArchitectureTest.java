@@ -9,10 +9,11 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -28,6 +29,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.junit.jupiter.api.Test;
 
@@ -309,84 +311,56 @@ final class ArchitectureTest {
                     "org.jspecify..",
                     "org.slf4j..");
 
-    /** From what faces clients and other nodes down to what faces the disk and the processor. */
+    /**
+     * The subpackages of {@code node}, each with those that it may use, from what faces clients down to what faces the
+     * disk. A subpackage without a row may use no other.
+     */
+    private static final String NODE_LAYERS = """
+            request: coordination input election membership join release results
+            status: monitoring health upgrade upgrade.shadow coordination snapshot.schedule membership join release \
+            instance snapshot log upgrade.version
+            monitoring: health upgrade.shadow coordination input election membership release instance results snapshot
+            health: coordination election snapshot.job recovery release instance snapshot log lifecycle
+            upgrade: upgrade.shadow upgrade.replica input snapshot.job release instance snapshot log upgrade.version
+            upgrade.shadow: instance remote snapshot log upgrade.version
+            upgrade.replica: instance snapshot log upgrade.version
+            backup: backup.format join recovery results.store snapshot log upgrade.version
+            coordination: snapshot.schedule election membership join recovery release instance results log lifecycle
+            snapshot.schedule: snapshot.job membership release instance results snapshot log
+            snapshot.job: release instance results snapshot log
+            input: release instance log
+            election: membership join recovery release instance log lifecycle
+            membership: join recovery release instance log
+            join: recovery
+            release: instance results snapshot log upgrade.version
+            instance: remote snapshot log upgrade.version
+            remote: upgrade.version
+            results: results.store
+            """;
+
     @ArchTest
-    static final ArchRule aNodesPartsUseOnlyThoseBelowThem = layeredArchitecture()
-            .consideringOnlyDependenciesInAnyPackage(RATIS + "node..")
-            .layer("node")
-            .definedBy(RATIS + "node")
-            .layer("input")
-            .definedBy(RATIS + "node.input")
-            .layer("coordination")
-            .definedBy(RATIS + "node.coordination")
-            .layer("membership")
-            .definedBy(RATIS + "node.membership")
-            .layer("join")
-            .definedBy(RATIS + "node.join")
-            .layer("recovery")
-            .definedBy(RATIS + "node.recovery")
-            .layer("election")
-            .definedBy(RATIS + "node.election")
-            .layer("release")
-            .definedBy(RATIS + "node.release")
-            .layer("instance")
-            .definedBy(RATIS + "node.instance")
-            .layer("remote")
-            .definedBy(RATIS + "node.remote")
-            .layer("shadow")
-            .definedBy(RATIS + "node.shadow")
-            .layer("results")
-            .definedBy(RATIS + "node.results")
-            .layer("backup")
-            .definedBy(RATIS + "node.backup")
-            .layer("snapshot")
-            .definedBy(RATIS + "node.snapshot")
-            .layer("log")
-            .definedBy(RATIS + "node.log")
-            .layer("lifecycle")
-            .definedBy(RATIS + "node.lifecycle")
-            .whereLayer("node")
-            .mayNotBeAccessedByAnyLayer()
-            .whereLayer("input")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("backup")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("shadow")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("coordination")
-            .mayOnlyBeAccessedByLayers("node")
-            .whereLayer("election")
-            .mayOnlyBeAccessedByLayers("node", "coordination")
-            .whereLayer("lifecycle")
-            .mayOnlyBeAccessedByLayers("node", "coordination", "election")
-            .whereLayer("membership")
-            .mayOnlyBeAccessedByLayers("node", "coordination", "election")
-            .whereLayer("join")
-            .mayOnlyBeAccessedByLayers("node", "coordination", "election", "membership", "backup")
-            .whereLayer("recovery")
-            .mayOnlyBeAccessedByLayers("node", "coordination", "election", "membership", "join", "backup")
-            .whereLayer("release")
-            .mayOnlyBeAccessedByLayers("node", "input", "coordination", "election", "membership")
-            .whereLayer("instance")
-            .mayOnlyBeAccessedByLayers(
-                    "node", "input", "coordination", "election", "membership", "recovery", "release", "shadow")
-            .whereLayer("remote")
-            .mayOnlyBeAccessedByLayers("node", "instance", "shadow")
-            .whereLayer("results")
-            .mayOnlyBeAccessedByLayers("node", "coordination", "release")
-            .whereLayer("snapshot")
-            .mayOnlyBeAccessedByLayers("node", "coordination", "release", "instance", "shadow", "backup")
-            .whereLayer("log")
-            .mayOnlyBeAccessedByLayers(
-                    "node",
-                    "input",
-                    "coordination",
-                    "election",
-                    "membership",
-                    "release",
-                    "instance",
-                    "shadow",
-                    "backup");
+    static void aNodesPartsUseOnlyThoseBelowThem(JavaClasses classes) {
+        String prefix = RATIS + "node.";
+        for (JavaPackage part : classes.getPackage(RATIS + "node").getSubpackagesInTree()) {
+            String name = part.getName().substring(prefix.length());
+            String row = NODE_LAYERS
+                    .lines()
+                    .filter(line -> line.startsWith(name + ":"))
+                    .findFirst()
+                    .orElse(name);
+            String[] allowed = Stream.of(row.split(":? ")).map(prefix::concat).toArray(String[]::new);
+            noClasses()
+                    .that()
+                    .resideInAPackage(part.getName())
+                    .should()
+                    .dependOnClassesThat(resideInAPackage(RATIS + "node..").and(not(resideInAnyPackage(allowed))))
+                    .check(classes);
+        }
+    }
+
+    @ArchTest
+    static final ArchRule aNodesPartsHaveNoCycles =
+            slices().matching(RATIS + "node.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule onlyWireGatewayAndClientKnowNetty = noClasses()

@@ -11,6 +11,9 @@ import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.election.Leadership;
+import io.dsfm.ratis.node.health.Housekeeping;
+import io.dsfm.ratis.node.health.LocalHealth;
+import io.dsfm.ratis.node.health.Readiness;
 import io.dsfm.ratis.node.input.ExecutionView;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.input.LeaderInputs;
@@ -18,12 +21,15 @@ import io.dsfm.ratis.node.input.LogClock;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.LeadLimit;
+import io.dsfm.ratis.node.instance.SlowDigestWarning;
 import io.dsfm.ratis.node.instance.StallWatch;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.FlushDelay;
 import io.dsfm.ratis.node.membership.Members;
+import io.dsfm.ratis.node.monitoring.JvmMetrics;
+import io.dsfm.ratis.node.monitoring.NodeMetrics;
 import io.dsfm.ratis.node.recovery.GracefulShutdown;
 import io.dsfm.ratis.node.recovery.RecoveryState;
 import io.dsfm.ratis.node.release.DivergenceAlarm;
@@ -32,6 +38,7 @@ import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.ResultPublisher;
 import io.dsfm.ratis.node.release.SkipAgent;
+import io.dsfm.ratis.node.request.KeySupport;
 import io.dsfm.ratis.node.results.StreamAgent;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotProblems;
@@ -40,6 +47,8 @@ import io.dsfm.ratis.node.snapshot.SnapshotTransfers;
 import io.dsfm.ratis.node.snapshot.job.DataVersion;
 import io.dsfm.ratis.node.snapshot.job.SnapshotLoader;
 import io.dsfm.ratis.node.snapshot.job.Snapshots;
+import io.dsfm.ratis.node.status.LearnerProgress;
+import io.dsfm.ratis.node.status.StopNotices;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.node.upgrade.VersionChange;
@@ -74,7 +83,7 @@ final class NodeParts {
 
     final NodeConfig config;
     final Surroundings surroundings;
-    final InstanceRegistry metrics = new InstanceRegistry();
+    final NodeMetrics metrics = new NodeMetrics();
     final Members members;
     final RecoveryState recovery;
     final JoinCoordinator join;
@@ -205,7 +214,8 @@ final class NodeParts {
                 .map(instance -> new StallWatch(
                         instance, execution.feed(), config.arbiter().stall()))
                 .toList();
-        readiness = new Readiness(lifecycle, this, directory);
+        LocalHealth health = new LocalHealth(execution, directory.toFile(), tls, config.api(), ports::isApiOpen);
+        readiness = new Readiness(lifecycle, log, execution, snapshots, recovery, peers.catchUp, health);
     }
 
     private ReleaseRules releaseRules(ReleaseLevel level) {
@@ -317,10 +327,25 @@ final class NodeParts {
         peers.ticker.start(tick -> peerEvents.onTick(tick, slowTasks));
         inputPath.start();
         shadows = Shadows.start(config, builds.shadows(), builds.of(0), execution.feed(), store);
-        NodeMetrics.register(this, stored.directory());
+        registerMetrics();
         Gateway gateway = ports.open(this);
         restore.start();
         return gateway;
+    }
+
+    private void registerMetrics() {
+        JvmMetrics.register(metrics);
+        metrics.ofExecution(execution);
+        metrics.ofDigests(digests);
+        metrics.ofShadows(shadows, execution);
+        metrics.ofInputPath(inputPath);
+        metrics.ofStream(execution.stream());
+        metrics.ofSnapshots(snapshotProblems, store);
+        metrics.ofElections(peers.catchUp, leaderChanges);
+        metrics.ofGroup(members, log);
+        metrics.ofReadiness(readiness);
+        metrics.ofDisk(stored.directory());
+        metrics.ofTls(surroundings.tls());
     }
 
     /** Explains why the stored state could not be restored. Call it after {@link #close}, since it reads the log. */

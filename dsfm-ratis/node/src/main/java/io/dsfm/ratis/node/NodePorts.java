@@ -13,14 +13,24 @@ import io.dsfm.ratis.node.api.ApiPort;
 import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
+import io.dsfm.ratis.node.monitoring.NodePages;
+import io.dsfm.ratis.node.request.LogCompatibility;
+import io.dsfm.ratis.node.startup.ExposureCheck;
+import io.dsfm.ratis.node.status.DataStatus;
+import io.dsfm.ratis.node.status.GroupStatus;
+import io.dsfm.ratis.node.status.HealthStatus;
+import io.dsfm.ratis.node.status.LatestResults;
+import io.dsfm.ratis.node.status.StatusReader;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.wire.Transport;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +56,7 @@ final class NodePorts {
     Gateway open(NodeParts parts) throws ConfigException {
         NodeConfig config = parts.config;
         LogCompatibility compatibility = compatibility(parts);
-        StatusReader status = new StatusReader(parts, this::connections, () -> denials(config, compatibility));
+        StatusReader status = statusReader(parts, compatibility);
         openHttp(parts, status);
         BackupSender sender = new BackupSender(
                 parts.store.directory(), () -> backupOrigin(parts), () -> durableCommitIndex(parts), BACKUP_TIMEOUT);
@@ -110,7 +120,9 @@ final class NodePorts {
         if (address == null) {
             return;
         }
-        LatestResults results = new LatestResults(parts.execution, new LoggedInputs(parts.log.reader()));
+        LatestResults results = new LatestResults(parts.execution, parts.log.reader());
+        NodePages pages =
+                new NodePages(parts.config, parts.members, parts.log, parts.execution, parts.readiness, parts.metrics);
         LivePage page = new LivePage(
                 () -> currentConfig(parts),
                 status::glance,
@@ -118,7 +130,7 @@ final class NodePorts {
         try {
             http = new HttpPort(
                     new InetSocketAddress(address.host(), address.port()),
-                    page.site(new NodePages(parts).pages()),
+                    page.site(pages.pages()),
                     parts.surroundings.tls());
         } catch (UncheckedIOException e) {
             throw cannotListen("http-address of " + parts.config.node(), address, e);
@@ -164,18 +176,30 @@ final class NodePorts {
                 () -> parts.join.identity() == JoinState.NO_IDENTITY && parts.store.latest() == null);
     }
 
-    private int connections() {
-        Gateway open = gateway;
-        return open == null ? 0 : open.connections();
+    private StatusReader statusReader(NodeParts parts, LogCompatibility compatibility) {
+        PeerParts peers = parts.peers;
+        HealthStatus health = new HealthStatus(
+                parts.readiness, parts.stopNotices, parts.join, parts.surroundings.tls(), peers.rivals);
+        DataStatus data = new DataStatus(parts.versions, parts.store, parts.snapshotProblems, parts.skips);
+        GroupStatus group =
+                new GroupStatus(parts.config, parts.log, parts.members, peers.changes, peers.catchUp, parts.learners);
+        Consumer<Status.Builder> clients = status -> describeClients(status, parts.config, compatibility);
+        List<Consumer<Status.Builder>> sections = List.of(health::describe, clients, data::describe, group::describe);
+        return new StatusReader(parts.log, parts.execution, parts.digests, parts.shadows, parts.metrics, sections);
     }
 
-    private ClientDenials denials(NodeConfig config, LogCompatibility compatibility) {
+    private void describeClients(Status.Builder status, NodeConfig config, LogCompatibility compatibility) {
         Gateway open = gateway;
-        boolean areIdsUnprotected =
-                config.tls() != null && !config.tls().permissions().isEmpty() && !compatibility.supportsOwners();
-        return open == null
-                ? new ClientDenials(0, "", areIdsUnprotected)
-                : new ClientDenials(open.denials().count(), open.denials().last(), areIdsUnprotected);
+        if (open != null) {
+            status.setConnections(open.connections())
+                    .setDenials(open.denials().count())
+                    .setLastDenial(open.denials().last());
+        }
+        if (config.tls() != null && !config.tls().permissions().isEmpty() && !compatibility.supportsOwners()) {
+            status.addWarnings(
+                    "clients may use each other's ids until this node has seen every other node on a version that"
+                            + " enforces ownership: upgrade the nodes that run version 0.1");
+        }
     }
 
     void onLeaderChanged(Leader leader) {

@@ -39,7 +39,6 @@ public record Surroundings(
         PeerNetwork network, Transport clients, @Nullable NodeTls tls, LongSupplier epochNanos, int entryBytesMax) {
 
     private static final String LOOPS_NAME = "dsfm-io";
-    private static final int EVENT_LOOPS = 2;
     /** A peer that does not reply for this long counts as down until it reconnects. */
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(3);
 
@@ -109,17 +108,12 @@ public record Surroundings(
     }
 
     private static EventLoopGroup eventLoops(NodeConfig config) {
-        int threads = eventLoops(Runtime.getRuntime().availableProcessors());
+        int threads = Processors.eventLoops(Runtime.getRuntime().availableProcessors());
         String name = NodeThreads.name(LOOPS_NAME);
         Runnable pause = config.threads().idle().pause();
         return pause == null
                 ? SocketTransport.INSTANCE.eventLoops(threads, name)
                 : SocketTransport.INSTANCE.eventLoops(threads, name, pause);
-    }
-
-    /** The number of event loops. On a small machine, a second one would only compete for cores. */
-    static int eventLoops(int processors) {
-        return Processors.areFew(processors) ? 1 : EVENT_LOOPS;
     }
 
     private static @Nullable NodeTls loadTls(NodeConfig config) throws ConfigException {

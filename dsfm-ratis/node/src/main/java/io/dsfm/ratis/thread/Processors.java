@@ -17,4 +17,9 @@ public final class Processors {
     public static boolean areFew(int processors) {
         return processors <= FEW;
     }
+
+    /** The number of a node's event loops. On a small machine, a second one would only compete for cores. */
+    public static int eventLoops(int processors) {
+        return areFew(processors) ? 1 : 2;
+    }
 }

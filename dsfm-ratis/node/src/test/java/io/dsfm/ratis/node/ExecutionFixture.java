@@ -12,6 +12,7 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.log.EntryFeed;
@@ -112,7 +113,8 @@ abstract class ExecutionFixture {
                 System::nanoTime,
                 acknowledged -> {},
                 fatal);
-        execution = new Execution(instances, feed, release, alarm, stream, this::looks, FlushDelay.NONE, false);
+        LeadLimit unlimited = new LeadLimit(instances, 0, 0, this::looks, left -> {});
+        execution = new Execution(instances, feed, release, alarm, stream, unlimited, FlushDelay.NONE, false);
         execution.start(listener);
         execution.open();
     }
@@ -124,9 +126,9 @@ abstract class ExecutionFixture {
         assertThat(failures).isEmpty();
     }
 
-    private boolean looks(int ordinal, long position) {
+    private long looks() {
         looks.incrementAndGet();
-        return false;
+        return Long.MAX_VALUE;
     }
 
     /** What the instance was given to do before is done, and what follows from it. */

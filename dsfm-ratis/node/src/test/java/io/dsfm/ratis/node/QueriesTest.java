@@ -18,6 +18,7 @@ import io.dsfm.ratis.gateway.RecordingSink;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
+import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.ModelLog;
@@ -208,7 +209,8 @@ final class QueriesTest {
                 (what, cause) -> {
                     throw new AssertionError(what, cause);
                 });
-        instances.forEach(instance -> instance.start((ordinal, position) -> false, new Listener()));
+        instances.forEach(instance ->
+                instance.start(new LeadLimit(List.of(), 0, 0, () -> Long.MAX_VALUE, left -> {}), new Listener()));
         release.onLeader(1, true);
         release.attachOpening(CLIENT, 1, Owner.NONE, sink);
         append(InputBatch.of(1, 1, 0, List.of(new Input.OpenSession(CLIENT, 1)), new byte[0]));

@@ -87,18 +87,6 @@ public final class Instance implements Runnable {
     private volatile boolean isBusyWithTask;
     private volatile boolean isAwaitingStandby;
 
-    /** Limits how far an instance may run ahead of the node's other instances. */
-    public interface LeadLimit {
-
-        /** Whether the instance at {@code position} must wait for a slower one. */
-        boolean mustWait(int ordinal, long position);
-
-        /** Whether too few other instances are trusted to produce results without this one. */
-        default boolean isNeeded(int ordinal) {
-            return false;
-        }
-    }
-
     /**
      * Creates an instance. Call {@link #start} to run it.
      *

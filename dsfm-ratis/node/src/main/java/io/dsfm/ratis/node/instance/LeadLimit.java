@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  *
  * <p>Threading: any thread.
  */
-public final class LeadLimit implements Instance.LeadLimit {
+public final class LeadLimit {
 
     private final List<Instance> instances;
     private final int outcomesMax;
@@ -41,8 +41,8 @@ public final class LeadLimit implements Instance.LeadLimit {
         this.leaveBehind = leaveBehind;
     }
 
-    @Override
-    public boolean mustWait(int ordinal, long position) {
+    /** Whether the instance at {@code position} must wait for a slower one. */
+    boolean mustWait(int ordinal, long position) {
         // A full outcome queue is normal. More undecided outcomes than that mean that another instance is lagging.
         if (position - decided.getAsLong() > outcomesMax + Instance.OUTCOMES_WAITING_MAX) {
             return true;
@@ -59,8 +59,8 @@ public final class LeadLimit implements Instance.LeadLimit {
         return false;
     }
 
-    @Override
-    public boolean isNeeded(int ordinal) {
+    /** Whether too few other instances are trusted to produce results without this one. */
+    boolean isNeeded(int ordinal) {
         int others = 0;
         for (int i = 0; i < instances.size(); i++) {
             others += i != ordinal && instances.get(i).isTrusted() ? 1 : 0;

@@ -11,6 +11,7 @@ import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
+import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.FlushDelay;
@@ -65,7 +66,7 @@ public final class Execution implements InstanceListener {
     private final ReleaseAgent release;
     private final DivergenceAlarm alarm;
     private final StreamAgent stream;
-    private final Instance.LeadLimit leadLimit;
+    private final LeadLimit leadLimit;
     private final FlushDelay flushes;
     /** Whether results wait for the disk, in which case an entry is queued for writing before it is executed. */
     private final boolean isDiskFirst;
@@ -97,7 +98,7 @@ public final class Execution implements InstanceListener {
             ReleaseAgent release,
             DivergenceAlarm alarm,
             StreamAgent stream,
-            Instance.LeadLimit leadLimit,
+            LeadLimit leadLimit,
             FlushDelay flushes,
             boolean isDiskFirst) {
         this.instances = List.copyOf(instances);

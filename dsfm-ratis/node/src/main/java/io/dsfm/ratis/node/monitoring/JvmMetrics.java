@@ -1,0 +1,80 @@
+package io.dsfm.ratis.node.monitoring;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.metrics.Exposition;
+import io.dsfm.ratis.metrics.NodeMetric;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+
+/**
+ * Metrics of the node's heap, from the management beans of its JVM:
+ *
+ * <ul>
+ *   <li>{@code jvm.heapUsedBytes}, which includes garbage, and {@code jvm.heapMaxBytes};
+ *   <li>{@code jvm.collections}, {@code jvm.collectionMillis}: all garbage collections since the process started, and
+ *       their total time;
+ *   <li>{@code jvm.fullCollections}: those that stopped all threads to collect the whole heap. Always 0 with collectors
+ *       that never do, such as ZGC and Shenandoah.
+ * </ul>
+ */
+public final class JvmMetrics {
+
+    /** The beans under which G1, the serial and the parallel collector count full collections. */
+    private static final Set<String> FULL = Set.of("G1 Old Generation", "MarkSweepCompact", "PS MarkSweep");
+
+    private JvmMetrics() {}
+
+    public static void register(MetricRegistry metrics) {
+        List<GarbageCollectorMXBean> all = ManagementFactory.getGarbageCollectorMXBeans();
+        List<GarbageCollectorMXBean> full =
+                all.stream().filter(bean -> FULL.contains(bean.getName())).toList();
+        metrics.register("jvm.heapUsedBytes", (Gauge<Long>)
+                () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        metrics.register("jvm.heapMaxBytes", (Gauge<Long>)
+                () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getMax());
+        metrics.register("jvm.collections", (Gauge<Long>) () -> sum(all, GarbageCollectorMXBean::getCollectionCount));
+        metrics.register(
+                "jvm.collectionMillis", (Gauge<Long>) () -> sum(all, GarbageCollectorMXBean::getCollectionTime));
+        metrics.register(
+                "jvm.fullCollections", (Gauge<Long>) () -> sum(full, GarbageCollectorMXBean::getCollectionCount));
+    }
+
+    /** Adds the standard JVM metrics of Prometheus's client libraries, under the same names. */
+    static void addTo(Exposition exposition) {
+        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
+        Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage())
+                .forEach((area, usage) -> {
+                    exposition.add(NodeMetric.MEMORY_USED, area, (double) usage.getUsed());
+                    exposition.add(NodeMetric.MEMORY_MAX, area, (double) usage.getMax());
+                });
+        for (GarbageCollectorMXBean bean : ManagementFactory.getGarbageCollectorMXBeans()) {
+            exposition.addTotal(
+                    NodeMetric.COLLECTIONS,
+                    bean.getName(),
+                    Math.max(0, bean.getCollectionCount()),
+                    TimeUnit.MILLISECONDS.toNanos(Math.max(0, bean.getCollectionTime())));
+        }
+        exposition.add(NodeMetric.THREADS, "", (double)
+                ManagementFactory.getThreadMXBean().getThreadCount());
+        exposition.add(NodeMetric.START, "", (double)
+                ManagementFactory.getRuntimeMXBean().getStartTime());
+        ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .ifPresent(time -> exposition.add(NodeMetric.CPU_TIME, "", (double) time.toMillis()));
+    }
+
+    /** Sums over all beans, counting an undefined value (-1) as 0. */
+    private static long sum(List<GarbageCollectorMXBean> beans, ToLongFunction<GarbageCollectorMXBean> value) {
+        return beans.stream()
+                .mapToLong(bean -> Math.max(0, value.applyAsLong(bean)))
+                .sum();
+    }
+}

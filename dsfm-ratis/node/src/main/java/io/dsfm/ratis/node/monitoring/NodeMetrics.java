@@ -1,0 +1,208 @@
+package io.dsfm.ratis.node.monitoring;
+
+import com.codahale.metrics.Counting;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.Metered;
+import com.codahale.metrics.Metric;
+import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Sampling;
+import com.codahale.metrics.Snapshot;
+import io.dsfm.ratis.core.KeyUsage;
+import io.dsfm.ratis.node.coordination.CatchUpProtocol;
+import io.dsfm.ratis.node.election.LeaderChangeCounter;
+import io.dsfm.ratis.node.health.Readiness;
+import io.dsfm.ratis.node.input.InputPath;
+import io.dsfm.ratis.node.instance.DigestSchedule;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.membership.Members;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.results.StreamAgent;
+import io.dsfm.ratis.node.snapshot.SnapshotProblems;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.node.upgrade.shadow.ShadowAgent;
+import io.dsfm.ratis.node.upgrade.shadow.Shadows;
+import io.dsfm.ratis.raft.Durability;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.tls.NodeTls;
+import java.io.File;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's metrics, with the gauges of its components. The name of a gauge per instance ends in the label of the build
+ * that runs at that moment, which an activation changes.
+ *
+ * <p>Threading: one thread registers; gauges run on whichever thread reads the registry.
+ */
+public final class NodeMetrics extends MetricRegistry {
+
+    private final Map<String, Function<Instance, Number>> perInstance = new ConcurrentHashMap<>();
+    private volatile List<Instance> instances = List.of();
+
+    @Override
+    public Map<String, Metric> getMetrics() {
+        Map<String, Metric> all = new HashMap<>(super.getMetrics());
+        for (Instance instance : instances) {
+            String name = name(instances, instance);
+            perInstance.forEach((prefix, gauge) -> all.put(prefix + name, (Gauge<Number>) () -> gauge.apply(instance)));
+        }
+        return all;
+    }
+
+    /** Flattens the metrics into names and numbers; a histogram yields several. */
+    public void forEachValue(BiConsumer<String, Double> reader) {
+        getMetrics().forEach((name, metric) -> {
+            if (metric instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
+                reader.accept(name, number.doubleValue());
+            }
+            if (metric instanceof Counting counting) {
+                reader.accept(name, (double) counting.getCount());
+            }
+            if (metric instanceof Metered metered) {
+                reader.accept(name + ".perSecond", metered.getOneMinuteRate());
+            }
+            if (metric instanceof Sampling sampling) {
+                Snapshot snapshot = sampling.getSnapshot();
+                Map.of("p50", 0.5, "p99", 0.99, "max", 1.0)
+                        .forEach((suffix, quantile) -> reader.accept(name + "." + suffix, snapshot.getValue(quantile)));
+            }
+        });
+    }
+
+    public void ofExecution(Execution execution) {
+        execution.release().register(this);
+        add("execution.index", () -> execution.mostAdvanced().progress().index());
+        add("execution.sessions", () -> execution.mostAdvanced().progress().sessions());
+        add("release.index", () -> execution.release().released().index());
+        add("release.provisional", () -> execution.release().released().provisional());
+        add("release.revoked", () -> execution.release().released().revoked());
+        add("release.sequence", () -> execution.release().released().sequence());
+        add("arbiter.divergences", () -> execution.alarm().count());
+        add("arbiter.quarantines", () -> execution.alarm().quarantines());
+        add("arbiter.halted", () -> execution.release().isHalted() ? 1 : 0);
+        for (Instance instance : execution.instances()) {
+            add(
+                    "instance." + instance.ordinal() + ".sequence",
+                    () -> instance.progress().sequence());
+        }
+        instances = execution.instances();
+        ofKeys(() -> execution.mostAdvanced().progress().keys());
+        perInstance.put("instance.trusted.", instance -> instance.isTrusted() ? 1 : 0);
+        perInstance.put("instance.sequence.", instance -> instance.progress().sequence());
+        perInstance.put("instance.fallbacks.", Instance::fallbacks);
+        perInstance.put("instance.behind.", execution::behind);
+    }
+
+    private void ofKeys(Supplier<KeyUsage> usage) {
+        add("idempotency.keys", () -> usage.get().keys());
+        add("idempotency.bytes", () -> usage.get().bytes());
+        add("idempotency.protectedBytes", () -> usage.get().protectedBytes());
+        add("idempotency.maxBytes", () -> usage.get().limits().bytesMax());
+        add("idempotency.oldestMillis", () -> usage.get().oldestAgeNanos() / 1_000_000);
+    }
+
+    public void ofDigests(DigestSchedule digests) {
+        add("arbiter.digestsSkipped", digests::skipped);
+        perInstance.put("instance.digestNanos.", instance -> digests.lastNanos(instance.ordinal()));
+    }
+
+    /** Registers the shadows' metrics, whose names start with {@code candidate} for compatibility. */
+    public void ofShadows(Shadows shadows, Execution execution) {
+        for (ShadowAgent agent : shadows.agents()) {
+            String label = agent.profile().label();
+            boolean isTaken = getGauges().containsKey("candidate.compared." + label);
+            String name = isTaken ? label + "#" + shadows.agents().indexOf(agent) : label;
+            add("candidate.compared." + name, () -> agent.status().getCompared());
+            add("candidate.leftOut." + name, () -> agent.status().getLeftOut());
+            add("candidate.differences." + name, () -> agent.status().getUnintended());
+            add("candidate.intended." + name, () -> agent.status().getIntended());
+            add(
+                    "candidate.behind." + name,
+                    () -> Math.max(0, execution.mostAdvanced().progress().sequence() - agent.sequence()));
+        }
+    }
+
+    /** An instance's unique name: its label, plus its ordinal if several instances share the label. */
+    static String name(List<Instance> instances, Instance one) {
+        String label = one.profile().label();
+        long same = instances.stream()
+                .filter(instance -> instance.profile().label().equals(label))
+                .count();
+        return same == 1 ? label : label + "#" + one.ordinal();
+    }
+
+    public void ofGroup(Members members, Raft log) {
+        add("group.members", () -> members.list().all().count());
+        add("raft.leader", () -> log.isLeaderReady() ? 1 : 0);
+
+        boolean isForced = log.isForced();
+        add(Durability.METRIC, () -> isForced ? 1 : 0);
+        add("raft.term", log::term);
+        add("raft.lastIndex", () -> log.reader().lastIndex());
+        add("raft.commitIndex", () -> Math.max(0, log.commitIndex()));
+    }
+
+    public void ofReadiness(Readiness readiness) {
+        add("node.ready", () -> readiness.ready().isHealthy() ? 1 : 0);
+        add("execution.behind", readiness::behind);
+    }
+
+    public void ofDisk(Path directory) {
+        File file = directory.toFile(); // File reports 0 instead of throwing
+        add("disk.freeBytes", file::getUsableSpace);
+        add("disk.bytes", file::getTotalSpace);
+    }
+
+    public void ofInputPath(InputPath path) {
+        add("input.waiting", path::waiting);
+        add("input.entriesInFlight", path::entriesInFlight);
+    }
+
+    public void ofStream(StreamAgent stream) {
+        add("stream.subscribers", stream::subscribers);
+        add("stream.gaps", stream::gaps);
+        add("stream.oldest", stream::oldest);
+        add("stream.newest", stream::newest);
+    }
+
+    public void ofSnapshots(SnapshotProblems problems, SnapshotStore store) {
+        add("snapshots.failures", problems::failures);
+        add("snapshots.index", store::latestIndex);
+        add("snapshots.bytes", () -> newest(store).map(File::length).orElse(0L));
+        register("snapshots.writtenMillis", (Gauge<@Nullable Long>)
+                () -> newest(store).map(File::lastModified).orElse(null));
+    }
+
+    private static Optional<File> newest(SnapshotStore store) {
+        return Optional.ofNullable(store.latest())
+                .map(newest -> newest.name().file().toFile());
+    }
+
+    public void ofElections(CatchUpProtocol catchUp, LeaderChangeCounter leaders) {
+        add("raft.leaderKnown", () -> catchUp.leaderId() == null ? 0 : 1);
+        add("election.changes", leaders::changes);
+        add("election.takeovers", leaders::electionsWon);
+        add("election.leaderlessMillis", catchUp::leaderlessMillis);
+    }
+
+    public void ofTls(@Nullable NodeTls tls) {
+        if (tls != null) {
+            add("tls.daysLeft", () -> Instant.now().until(tls.expiry(), ChronoUnit.DAYS));
+            add("tls.expiryMillis", () -> tls.expiry().toEpochMilli());
+        }
+    }
+
+    private void add(String name, Gauge<? extends Number> gauge) {
+        register(name, gauge);
+    }
+}

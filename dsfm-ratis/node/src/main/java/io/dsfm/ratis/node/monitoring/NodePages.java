@@ -1,0 +1,101 @@
+package io.dsfm.ratis.node.monitoring;
+
+import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.InstanceScore;
+import io.dsfm.ratis.http.HttpPage;
+import io.dsfm.ratis.http.HttpReply;
+import io.dsfm.ratis.metrics.Exposition;
+import io.dsfm.ratis.metrics.NodeMetric;
+import io.dsfm.ratis.node.health.Readiness;
+import io.dsfm.ratis.node.instance.Fault;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.membership.Members;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.InstanceFault;
+import io.dsfm.ratis.raft.Raft;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The metrics and health endpoints of a node's HTTP port.
+ *
+ * <p>Threading: any thread; nothing blocks.
+ */
+public record NodePages(
+        NodeConfig config,
+        Members members,
+        Raft log,
+        Execution execution,
+        Readiness readiness,
+        MetricRegistry metrics) {
+
+    /** If the release thread takes longer than this, the metrics are served without the instances' scores. */
+    private static final long SCORES_MILLIS = 500;
+
+    /** The pages by path. */
+    public Map<String, HttpPage> pages() {
+        Map<String, HttpPage> pages = new LinkedHashMap<>();
+        pages.put("/livez", accept -> answer(readiness.live()));
+        pages.put("/readyz", accept -> answer(readiness.ready()));
+        pages.put("/metrics", this::metrics);
+        return pages;
+    }
+
+    private static CompletionStage<HttpReply> answer(Readiness.Verdict verdict) {
+        return CompletableFuture.completedFuture(HttpReply.text(verdict.isHealthy() ? 200 : 503, verdict.reason()));
+    }
+
+    private CompletionStage<HttpReply> metrics(String accept) {
+        return execution
+                .release()
+                .scores()
+                .completeOnTimeout(List.of(), SCORES_MILLIS, TimeUnit.MILLISECONDS)
+                // Off the port's thread, so that a hung disk cannot block the health checks.
+                .thenApplyAsync(scores -> metrics(accept, scores));
+    }
+
+    private HttpReply metrics(String accept, List<InstanceScore> scores) {
+        Exposition exposition = new Exposition(config.group(), config.node());
+        exposition.add(metrics);
+        JvmMetrics.addTo(exposition);
+        for (int i = 0; i < scores.size(); i++) {
+            Instance instance = execution.instances().get(i);
+            InstanceScore score = scores.get(i);
+            String name = NodeMetrics.name(execution.instances(), instance);
+            exposition.add(NodeMetric.FIRST, name, (double) score.wins());
+            exposition.add(NodeMetric.DUPLICATES, name, (double) score.duplicates());
+            exposition.add(NodeMetric.LEAD, name, score.wins(), score.leadMedianNanos(), score.leadP99Nanos());
+        }
+        for (Instance instance : execution.instances()) {
+            add(exposition, NodeMetric.STUCK, instance, instance.faults().current());
+            add(exposition, NodeMetric.LAST_FALLBACK, instance, instance.lastFallback());
+        }
+        log.addMetrics(
+                exposition, members.list().all().map(NodeConfig.Member::node).toList());
+        Exposition.Page page = exposition.write(accept);
+        return new HttpReply(200, page.contentType(), page.body());
+    }
+
+    private void add(Exposition exposition, NodeMetric metric, Instance instance, @Nullable Fault fault) {
+        if (fault != null) {
+            InstanceFault status = fault.toStatus();
+            exposition.add(
+                    metric,
+                    NodeMetrics.name(execution.instances(), instance),
+                    (double) status.getSequence(),
+                    Map.of(
+                            "call",
+                            status.getCall(),
+                            "method",
+                            status.getMethod(),
+                            "stack",
+                            String.join(" < ", status.getStackList())));
+        }
+    }
+}

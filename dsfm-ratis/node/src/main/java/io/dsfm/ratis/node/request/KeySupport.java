@@ -1,0 +1,123 @@
+package io.dsfm.ratis.node.request;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dsfm.ratis.config.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Determines whether every member can read idempotency keys. An older member would stop at the first key in the log.
+ *
+ * <p>A member declares its support in the handshake. A file remembers that across restarts of this node, so that a member
+ * that is merely down does not block the first key. Once the log has a key, the members no longer matter.
+ *
+ * <p>Threading: {@link #remember} on the tick thread; the rest on any thread.
+ */
+public final class KeySupport {
+
+    static final String FILE = "peers-with-keys";
+
+    private static final Logger LOG = LoggerFactory.getLogger(KeySupport.class);
+    private static final String COMMENT = "# The members that supported idempotency keys when they last connected.\n";
+
+    private final Path directory;
+    private final Supplier<List<String>> others;
+    private final Function<String, Optional<Boolean>> declared;
+    private final Predicate<String> isConnected;
+    private final BooleanSupplier isUsed;
+    private volatile Set<String> remembered;
+
+    /**
+     * Reads the file, if there is one.
+     *
+     * @param others the other members, including one that is being added
+     * @param declared whether a node's last handshake declared support; empty if there was none since this node started
+     * @param isConnected whether the link to a node is up
+     * @param isUsed whether the log already has keys
+     */
+    public KeySupport(
+            Path directory,
+            Supplier<List<String>> others,
+            Function<String, Optional<Boolean>> declared,
+            Predicate<String> isConnected,
+            BooleanSupplier isUsed) {
+        this.directory = directory;
+        this.others = others;
+        this.declared = declared;
+        this.isConnected = isConnected;
+        this.isUsed = isUsed;
+        this.remembered = read(directory);
+    }
+
+    private static Set<String> read(Path directory) {
+        try {
+            return Files.readAllLines(directory.resolve(FILE), UTF_8).stream()
+                    .filter(line -> !line.startsWith("#"))
+                    .collect(Collectors.toUnmodifiableSet());
+        } catch (IOException e) {
+            return Set.of(); // the next handshakes restore a missing or damaged file
+        }
+    }
+
+    /** Whether the leader may write a key to the log. */
+    boolean isSupported() {
+        return isUsed.getAsBoolean() || others.get().stream().allMatch(this::supports);
+    }
+
+    /** Returns why keys must be refused; null if they are supported or only a handshake in progress is missing. */
+    public @Nullable String refusal() {
+        if (isUsed.getAsBoolean()) {
+            return null;
+        }
+        for (String node : others.get()) {
+            if (supports(node)) {
+                continue;
+            }
+            if (declared.apply(node).equals(Optional.of(false))) {
+                return node
+                        + " runs an earlier version of dsfm that does not support idempotency keys: upgrade it first";
+            }
+            if (!isConnected.test(node)) {
+                return node + " is unreachable and may run an earlier version of dsfm that does not support idempotency"
+                        + " keys: start it with this version, or remove it first";
+            }
+        }
+        return null;
+    }
+
+    private boolean supports(String node) {
+        return declared.apply(node).orElse(remembered.contains(node));
+    }
+
+    /** Rewrites the file if a handshake or a membership change has outdated it. */
+    public void remember() {
+        Set<String> supporting = others.get().stream().filter(this::supports).collect(Collectors.toUnmodifiableSet());
+        if (supporting.equals(remembered)) {
+            return;
+        }
+        remembered = supporting;
+        String text =
+                COMMENT + supporting.stream().sorted().map(node -> node + "\n").collect(Collectors.joining());
+        try {
+            DurableFile.write(directory, FILE, text.getBytes(UTF_8));
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot record which members support idempotency keys: file={}, {}",
+                    directory.resolve(FILE),
+                    e.toString());
+        }
+    }
+}

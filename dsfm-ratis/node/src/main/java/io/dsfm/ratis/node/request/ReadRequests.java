@@ -1,0 +1,81 @@
+package io.dsfm.ratis.node.request;
+
+import io.dsfm.ratis.gateway.NodeService.DatedAnswer;
+import io.dsfm.ratis.gateway.RefusedException;
+import io.dsfm.ratis.gateway.StreamSink;
+import io.dsfm.ratis.node.coordination.StalenessProtocol;
+import io.dsfm.ratis.node.election.Leadership;
+import io.dsfm.ratis.node.join.Rivals;
+import io.dsfm.ratis.node.membership.Members;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.StreamEndReason;
+import io.dsfm.ratis.proto.StreamEnded;
+import io.dsfm.ratis.proto.Subscribe;
+import io.dsfm.ratis.raft.Raft;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Serves queries and subscriptions, or refuses them if this node's state may be stale.
+ *
+ * <p>Threading: any thread; nothing blocks.
+ */
+public record ReadRequests(
+        String node,
+        Raft log,
+        Members members,
+        Leadership leadership,
+        Execution execution,
+        Rivals rivals,
+        StalenessProtocol staleness) {
+
+    public CompletableFuture<byte[]> query(byte[] query) {
+        if (!log.isLeader() || rivals.refusal() != null) {
+            // Only the leader answers, since a follower may lag behind the released results.
+            return CompletableFuture.failedFuture(new RefusedException(leadership.refusal()));
+        }
+        return log.query(query).exceptionally(failure -> {
+            throw new CompletionException(leadership.explain("the query was not answered", failure));
+        });
+    }
+
+    public CompletableFuture<DatedAnswer> queryHere(byte[] query) {
+        if (!members.list().isObserver(node) || rivals.refusal() != null) {
+            return query(query).thenApply(answer -> new DatedAnswer(answer, 0));
+        }
+        Long asOfNanos = staleness.asOfNanos(); // read first, so that the queried state is at least this fresh
+        if (asOfNanos == null) {
+            return CompletableFuture.failedFuture(new RefusedException(Refusal.newBuilder()
+                    .setReason(RefusalReason.BUSY)
+                    .setDetail("this node has not heard from a leader yet, so the age of its state is unknown")
+                    .setLeader(leadership.leader())
+                    .build()));
+        }
+        return execution
+                .release()
+                .queryHere(query)
+                .thenApply(answer -> new DatedAnswer(answer, System.nanoTime() - asOfNanos));
+    }
+
+    public void subscribe(Subscribe request, StreamSink sink) {
+        if (execution.isRestoring()) {
+            execution.stream().redirect(request, sink, "this node is restoring its state");
+        } else {
+            String refusal = rivals.refusal();
+            if (refusal == null) {
+                execution.stream().subscribe(request, sink);
+                return;
+            }
+            sink.onEnded(StreamEnded.newBuilder()
+                    .setSubscriptionId(request.getSubscriptionId())
+                    .setReason(
+                            StreamEndReason
+                                    .STREAM_TOO_MANY) // with this reason, clients of every version try another node
+                    .setResumeSequence(request.getFromSequence())
+                    .setDetail(refusal)
+                    .build());
+        }
+    }
+}

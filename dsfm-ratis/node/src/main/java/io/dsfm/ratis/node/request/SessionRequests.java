@@ -1,0 +1,121 @@
+package io.dsfm.ratis.node.request;
+
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.gateway.OutcomeSink;
+import io.dsfm.ratis.gateway.Requests;
+import io.dsfm.ratis.gateway.SubmitReader;
+import io.dsfm.ratis.node.election.Leadership;
+import io.dsfm.ratis.node.input.InputPath;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.OpenSession;
+import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.raft.RaftStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits clients' inputs and session changes to the leader's input path.
+ *
+ * <p>Threading: any thread; nothing blocks.
+ */
+public final class SessionRequests {
+
+    private final RaftStatus log;
+    private final Leadership leadership;
+    private final InputPath inputPath;
+    private final Execution execution;
+    private final KeySupport keySupport;
+    private final LogCompatibility compatibility;
+    private final OwnerCache owners = new OwnerCache();
+
+    public SessionRequests(
+            RaftStatus log,
+            Leadership leadership,
+            InputPath inputPath,
+            Execution execution,
+            KeySupport keySupport,
+            LogCompatibility compatibility) {
+        this.log = log;
+        this.leadership = leadership;
+        this.inputPath = inputPath;
+        this.execution = execution;
+        this.keySupport = keySupport;
+        this.compatibility = compatibility;
+    }
+
+    public int submit(Requests requests, OutcomeSink sink) {
+        if (!leadership.acceptsRequests()) {
+            return 0;
+        }
+        int taken = inputPath.offer(requests, acceptable(requests), sender(sink), sink);
+        inputPath.drain();
+        return taken;
+    }
+
+    /** Returns the number of requests before the first that this leader cannot serve at the moment. */
+    private int acceptable(Requests requests) {
+        boolean acceptsKeys = !requests.hasKeys() || keySupport.isSupported();
+        if (acceptsKeys && leadership.accepts(ReleaseLevel.LOCAL)) { // then it accepts every level
+            return requests.size();
+        }
+        int count = 0;
+        SubmitReader request = requests.rewind();
+        while (request.next() && leadership.accepts(InputPath.level(request)) && (acceptsKeys || !request.hasKey())) {
+            count++;
+        }
+        return count;
+    }
+
+    /** The connection's sender as recorded in the log; omitted until every member can read it. */
+    private Owner sender(OutcomeSink sink) {
+        Owner sender = owners.of(sink.clientName());
+        return sender.isNone() || compatibility.supportsOwners() ? sender : Owner.NONE;
+    }
+
+    public @Nullable Refusal openSession(OpenSession request, OutcomeSink sink) {
+        if (!leadership.acceptsRequests()) {
+            return leadership.refusal();
+        }
+        if (!owners.of(sink.clientName()).isNone() && compatibility.isOwnerSupportPending()) {
+            // The client id would have no owner. The client retries, and the leader appends the first entry unprompted.
+            return Refusal.newBuilder()
+                    .setReason(RefusalReason.BUSY)
+                    .setDetail("the group is new, and its first entry is not committed yet")
+                    .setLeader(leadership.leader())
+                    .build();
+        }
+        execution
+                .release()
+                .attachOpening(request.getClientId(), request.getCorrelationId(), owners.of(sink.clientName()), sink);
+        Input.OpenSession open = new Input.OpenSession(request.getClientId(), request.getCorrelationId(), sender(sink));
+        if (!inputPath.offer(open, sink)) {
+            return leadership.refusal();
+        }
+        inputPath.signal();
+        return null;
+    }
+
+    public void attach(long clientId, long sessionId, OutcomeSink sink) {
+        execution.release().attach(clientId, sessionId, owners.of(sink.clientName()), sink);
+    }
+
+    public void keepAlive(long clientId, long sessionId, OutcomeSink sink) {
+        offer(new Input.KeepAlive(clientId, sessionId, sender(sink)));
+    }
+
+    public void closeSession(long clientId, long sessionId, OutcomeSink sink) {
+        // If a member cannot read this input, let the session time out, so that all nodes keep the same sessions.
+        if (compatibility.supportsSessionClose()) {
+            offer(new Input.CloseSession(clientId, sessionId, sender(sink)));
+        }
+    }
+
+    private void offer(Input input) {
+        if (log.isLeaderReady()) {
+            inputPath.offer(input, null);
+            inputPath.signal();
+        }
+    }
+}

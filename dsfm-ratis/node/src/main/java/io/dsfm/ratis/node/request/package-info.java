@@ -1,0 +1,5 @@
+/** Admits or refuses clients' requests, and keeps out of the log what an older member could not read. */
+@NullMarked
+package io.dsfm.ratis.node.request;
+
+import org.jspecify.annotations.NullMarked;

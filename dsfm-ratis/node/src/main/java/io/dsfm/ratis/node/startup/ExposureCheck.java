@@ -1,0 +1,116 @@
+package io.dsfm.ratis.node.startup;
+
+import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns if a node accepts unauthenticated connections from other machines, or none at all by accident. */
+public final class ExposureCheck {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ExposureCheck.class);
+
+    /** Debian and Ubuntu map the machine's own name to this address. */
+    private static final String DEBIAN_ALIAS = "127.0.1.1";
+
+    private ExposureCheck() {}
+
+    public static void warn(NodeConfig config) {
+        for (String text : List.of(describe(config), describeLoopback(config, ExposureCheck::resolve))) {
+            if (!text.isEmpty()) {
+                LOG.warn("{}: node={}, group={}", text, config.node(), config.group());
+            }
+        }
+    }
+
+    /**
+     * The warning for a node that listens on loopback only because its advertised host resolves to it; empty if there is
+     * none. This is not an error, because a local proxy may accept the connections.
+     */
+    static String describeLoopback(NodeConfig config, Function<String, @Nullable InetAddress> resolver) {
+        List<HostPort> bound = new ArrayList<>();
+        if (config.network().raft() == null) {
+            bound.add(config.self().raftAddress());
+        }
+        if (config.network().client() == null) {
+            bound.add(config.self().clientAddress());
+        }
+        for (HostPort address : bound) {
+            InetAddress own = resolver.apply(address.host());
+            if (own == null || !own.isLoopbackAddress()) {
+                continue;
+            }
+            boolean isDebianAlias =
+                    own.getHostAddress().equals(DEBIAN_ALIAS) && !address.host().equals(DEBIAN_ALIAS);
+            if (isDebianAlias
+                    || config.members().stream()
+                            .map(member -> resolver.apply(member.raftAddress().host()))
+                            .anyMatch(other -> other == null || !other.isLoopbackAddress())) {
+                return "other machines cannot connect, because " + address + " is the loopback address "
+                        + own.getHostAddress()
+                        + " on this machine; set 'listen: 0.0.0.0', or correct the address or /etc/hosts";
+            }
+        }
+        return "";
+    }
+
+    private static @Nullable InetAddress resolve(String host) {
+        return new InetSocketAddress(host, 0).getAddress();
+    }
+
+    /** The warning, or empty if there is none. */
+    static String describe(NodeConfig config) {
+        NodeConfig.Tls tls = config.tls();
+        NodeConfig.Member self = config.listening();
+        Api api = config.api();
+        HostPort apiAddress = api == null ? null : api.address();
+        if (tls == null) {
+            List<HostPort> open = nonLoopback(self.raftAddress(), self.clientAddress(), apiAddress);
+            return open.isEmpty()
+                    ? ""
+                    : "anyone who can connect can read and change everything, because 'tls' is not configured: listens at "
+                            + open;
+        }
+        List<HostPort> open = nonLoopback(self.clientAddress(), apiAddress);
+        boolean isAnonymous = tls.clientCertificates() == NodeConfig.ClientCertificates.NONE && !open.isEmpty();
+        return isAnonymous
+                ? "anyone who can connect has full client access, because 'client-certificates' is none: listens at "
+                        + open.stream().map(HostPort::toString).collect(Collectors.joining(", "))
+                : "";
+    }
+
+    /**
+     * Whether the live page may show inputs and results. The HTTP port has no access control, and is often open to
+     * monitoring systems that cannot reach the client port. So it must be local, and the group must not restrict who
+     * reads results.
+     */
+    public static boolean mayShowResults(NodeConfig config) {
+        HostPort http = config.listening().httpAddress();
+        NodeConfig.Tls tls = config.tls();
+        return http != null
+                && nonLoopback(http).isEmpty()
+                && (tls == null || tls.permissions().isEmpty());
+    }
+
+    private static List<HostPort> nonLoopback(@Nullable HostPort... addresses) {
+        return Stream.of(addresses)
+                .filter(Objects::nonNull)
+                .filter(address -> !isLoopback(new InetSocketAddress(address.host(), address.port())))
+                .toList();
+    }
+
+    private static boolean isLoopback(InetSocketAddress address) {
+        return !address.isUnresolved()
+                && Objects.requireNonNull(address.getAddress()).isLoopbackAddress();
+    }
+}
