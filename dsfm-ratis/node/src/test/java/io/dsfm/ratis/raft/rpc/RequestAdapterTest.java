@@ -1,9 +1,11 @@
 package io.dsfm.ratis.raft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.LeaderLease;
@@ -29,6 +31,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
@@ -132,6 +135,39 @@ final class RequestAdapterTest {
 
         again.get(30, TimeUnit.SECONDS);
         assertThat(adapter.isTruncating()).isFalse();
+    }
+
+    /** As the leader, it would take the flush index of the removed entries for that of its own. */
+    @Test
+    void aNodeDoesNotCampaignUntilATruncationIsOnDisk() throws Exception {
+        follow();
+        logEnd = 13;
+        logTerm = 1;
+        written = new CompletableFuture<>();
+        CompletableFuture<PeerReceiver> receiver = new CompletableFuture<>();
+        PeerServerRpc rpc = new PeerServerRpc(
+                new PeerRpcType(),
+                server(),
+                TestWiring.of(
+                        Stub.of(
+                                PeerNetwork.class,
+                                Map.of(
+                                        "start",
+                                        args -> receiver.complete((PeerReceiver) args[0]),
+                                        "close",
+                                        args -> null)),
+                        Stub.of(ElectionGuard.class, Map.of()),
+                        new LeaderLease(1),
+                        Stub.of(PeerListener.class, Map.of("onEntriesFrom", args -> null)),
+                        ReplicationDelay.NONE,
+                        new AppendGate().open()));
+        try (rpc) {
+            rpc.start();
+            assertThat(append(receiver.join(), 1, 1)).isNotDone();
+
+            assertThatThrownBy(() -> rpc.requestVote(RequestVoteRequestProto.getDefaultInstance()))
+                    .hasMessage("not campaigning: a log truncation is not on disk yet");
+        }
     }
 
     /** The leader is another one by then, or asks what the log has. */
@@ -321,6 +357,10 @@ final class RequestAdapterTest {
     }
 
     private CompletableFuture<byte[]> append(long callId, int entries) {
+        return append(adapter, callId, entries);
+    }
+
+    private static CompletableFuture<byte[]> append(PeerReceiver adapter, long callId, int entries) {
         AppendEntriesRequestProto request = AppendEntriesRequestProto.newBuilder()
                 .addAllEntries(Collections.nCopies(entries, LogEntryProto.getDefaultInstance()))
                 .setServerRequest(
@@ -349,20 +389,25 @@ final class RequestAdapterTest {
         return Stub.of(
                 RaftServer.class,
                 Map.of(
-                        "getLifeCycleState", args -> lifeCycle,
+                        "getLifeCycleState",
+                        args -> lifeCycle,
+                        "getGroupIds",
+                        args -> List.of(),
                         "getDivision",
-                                args -> {
-                                    divisionsAsked.incrementAndGet();
-                                    return division;
-                                },
+                        args -> {
+                            divisionsAsked.incrementAndGet();
+                            return division;
+                        },
                         "installSnapshot",
-                                args -> {
-                                    begun.countDown();
-                                    electionEnded.await();
-                                    return InstallSnapshotReplyProto.getDefaultInstance();
-                                },
-                        "appendEntries", args -> stepDown(),
-                        "appendEntriesAsync", args -> onAppend((AppendEntriesRequestProto) args[0])));
+                        args -> {
+                            begun.countDown();
+                            electionEnded.await();
+                            return InstallSnapshotReplyProto.getDefaultInstance();
+                        },
+                        "appendEntries",
+                        args -> stepDown(),
+                        "appendEntriesAsync",
+                        args -> onAppend((AppendEntriesRequestProto) args[0])));
     }
 
     private AppendEntriesReplyProto stepDown() throws InterruptedException {

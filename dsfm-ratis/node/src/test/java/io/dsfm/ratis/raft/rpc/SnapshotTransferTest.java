@@ -43,6 +43,24 @@ final class SnapshotTransferTest implements SnapshotTransfer.Receiver {
         CompletableFuture<InstallSnapshotReplyProto> pass(CompletableFuture<InstallSnapshotReplyProto> answer);
     }
 
+    /** Ratis would reject the chunk if an earlier leader's call ids were higher. */
+    @Test
+    void aChunkReachesRatisWithoutItsCallId() throws IOException {
+        List<Long> callIds = new ArrayList<>();
+        SnapshotReceiver recording = new SnapshotReceiver(
+                chunk -> {
+                    callIds.add(chunk.getServerRequest().getCallId());
+                    return install(chunk);
+                },
+                listener());
+        InstallSnapshotRequestProto.Builder first = pieces().iterator().next().toBuilder();
+        first.getServerRequestBuilder().setCallId(7);
+
+        recording.take("leader", first.build());
+
+        assertThat(callIds).containsExactly(0L);
+    }
+
     @Test
     void allPiecesArriveInOrder() throws IOException {
         assertThat(transfer().run()).isNotNull();
