@@ -1,5 +1,5 @@
 /**
- * Checks a configuration against the machine before a node starts: the variants must exist, and the ports must be free.
+ * Checks a configuration against the machine before a node starts: variants, ports, file permissions and cores.
  */
 @NullMarked
 package io.dsfm.ratis.preflight;

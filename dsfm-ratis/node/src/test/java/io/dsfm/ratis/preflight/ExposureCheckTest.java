@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.startup;
+package io.dsfm.ratis.preflight;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

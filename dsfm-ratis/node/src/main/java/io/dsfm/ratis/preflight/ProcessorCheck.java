@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.startup;
+package io.dsfm.ratis.preflight;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;

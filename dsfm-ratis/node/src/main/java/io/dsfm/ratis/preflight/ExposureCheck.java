@@ -1,4 +1,4 @@
-package io.dsfm.ratis.node.startup;
+package io.dsfm.ratis.preflight;
 
 import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.HostPort;
