@@ -318,7 +318,7 @@ final class ArchitectureTest {
     private static final String NODE_LAYERS = """
             request: coordination input election membership join release results
             status: monitoring health upgrade upgrade.shadow coordination snapshot.schedule membership join release \
-            instance snapshot log upgrade.version
+            instance results snapshot log upgrade.version
             monitoring: health upgrade.shadow coordination input election membership release instance results snapshot
             health: coordination election snapshot.job recovery release instance snapshot log lifecycle
             upgrade: upgrade.shadow upgrade.replica input snapshot.job release instance snapshot log upgrade.version
