@@ -2,20 +2,20 @@
 set -o pipefail
 declare -A pid
 trap 'kill -9 "${pid[@]}" 2>/dev/null' EXIT
-NEW_ONLY='{variant: long, jar: ../counter-2}'
-variants='long, {variant: long, jar: ../counter-2, name: next, role: shadow, process: none}'
+NEW_ONLY='{variant: heap, jar: ledger-2.jar}'
+variants='{variant: heap, jar: ledger-1.jar}, {variant: heap, jar: ledger-2.jar, role: shadow, process: none}'
 moved=0
 entry=n2
 
 certify() { # GROUP NODE...: runs the script of security.md in the directory tls/GROUP
     local group=$1 script
-    script=$(sed "s/n1 n2 n3/${*:2}/; s/dsfm:counter/dsfm:$group/" ../certificates)
+    script=$(sed "s/n1 n2 n3/${*:2}/; s/dsfm:ledger/dsfm:$group/" ../certificates)
     mkdir -p "tls/$group" && (cd "tls/$group" && bash -ec "$script" 2>/dev/null)
 }
 
 configuration() { # GROUP NUMBER DIRECTORY MEMBER...
     local member at
-    printf '%s\n' "group: $1" "node: n$2" "data-directory: $3" 'application: counter' "variants: [$variants]" \
+    printf '%s\n' "group: $1" "node: n$2" "data-directory: $3" 'application: bank' "variants: [$variants]" \
         'release: covered' "tls: {certificate: tls/$1/n$2.pem, key: tls/$1/n$2.key, trust: tls/$1/ca.pem}" 'members:'
     for member in "${@:4}"; do
         at=$((2 * (member == moved ? 4 : member - 1)))
@@ -87,6 +87,9 @@ power_cut() {
     for name; do rm "data/$name/word-given" || return 1; done
 }
 
-add() { ./dsfm submit --config "$entry.yaml" --deadline 1m add "$1"; }
+submit() { ./dsfm submit --config "$entry.yaml" --deadline 1m "$@"; }
 
-expect() { ./dsfm query --config "$entry.yaml" --deadline 1m value | grep -w "$1"; }
+# Account 2 pays whatever is added to account 1.
+open_accounts() { submit Open "{\"id\": 1, \"cents\": $1}" && submit Open '{"id": 2, "cents": 1000}'; }
+add() { submit Transfer "{\"from\": 2, \"to\": 1, \"cents\": $1}"; }
+expect() { ./dsfm query --config "$entry.yaml" --deadline 1m GetAccount '{"id": 1}' | grep -w "$1"; }

@@ -47,10 +47,18 @@ final class EmbeddingGuidesIT {
                 workspace.write(file.group(1), file.group(2));
             }
         }
-        workspace.write("src/main/resources/META-INF/dsfm/services", "ledger.Ledger");
+        Path template = Path.of("../..", LedgerJars.TEMPLATE);
+        for (String file : List.of(
+                "proto/ledger.proto", "java/com/example/ledger/Ledger.java", "resources/META-INF/dsfm/services")) {
+            String text = Files.readString(template.resolve(file));
+            workspace.write(
+                    "src/main/" + file,
+                    text.replace("@proto-package@", "com.example.ledger").replace("@application@", "ledger"));
+        }
         // The opening example of the guide is only compiled.
         workspace.write("src/main/java/ledger/Opening.java", """
                 package ledger;
+                import com.example.ledger.*;
                 import io.dsfm.ratis.client.*;
                 import io.dsfm.ratis.embedded.*;
                 import io.dsfm.service.*;
@@ -87,7 +95,8 @@ final class EmbeddingGuidesIT {
         }
         try (Program restarted = start(JAR)) {
             awaitReady(restarted);
-            assertThat(call("POST", "/accounts/1?cents=1")).isEqualTo("501");
+            assertThat(call("GET", "/accounts/1")).isEqualTo("500");
+            assertThat(call("POST", "/accounts/2?cents=1")).isEqualTo("1");
         }
     }
 

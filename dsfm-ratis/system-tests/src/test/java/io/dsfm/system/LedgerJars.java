@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 /** Builds versions of the project that {@code dsfm new --sample ledger} creates, with the listings of the guide. */
 final class LedgerJars {
 
-    private static final String TEMPLATE = "dsfm-ratis/cli/src/main/resources/io/dsfm/ratis/template/ledger/src/main";
-    private static final Path GUIDE = Path.of("../../docs/guides/upgrading-a-service.md");
+    static final String TEMPLATE = "dsfm-ratis/cli/src/main/resources/io/dsfm/ratis/template/ledger/src/main";
+    private static final Path GUIDE = Path.of("../../docs/guides/upgrading.md");
     private static final String SOURCES = "META-INF/services/" + VariantSource.class.getName();
     private static final String ACCOUNT = "message Account { int64 id = 1; int64 cents = 2; }";
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The sample ledger keeps every cent through leader kills, snapshots and the upgrade of
- * docs/guides/upgrading-a-service.md, on node processes and under a paced load. It prints the rate and the waits, and
+ * docs/guides/upgrading.md, on node processes and under a paced load. It prints the rate and the waits, and
  * asserts neither. For the full scale, set the system property {@code dsfm.ledger.accounts} to 1000000, which
  * also raises the rate to 10,000 transfers per second.
  */

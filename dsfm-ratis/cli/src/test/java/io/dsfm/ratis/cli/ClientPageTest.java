@@ -64,7 +64,7 @@ final class ClientPageTest {
                 assertThat(run(loader, "Import", numbers.toString())).containsExactly("2 of 3 lines were added before");
                 assertThat(run(loader, "Import", numbers.toString())).containsExactly("3 of 3 lines were added before");
 
-                assertThat(runUntil("request 3", loader, "Watch", "42"))
+                assertThat(runUntil("request 3", loader, "Watch"))
                         .containsExactly("request 1 made it 115", "request 2 made it 315", "request 3 made it 615");
             }
         }

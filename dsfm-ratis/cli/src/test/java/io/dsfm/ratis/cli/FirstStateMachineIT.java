@@ -29,7 +29,6 @@ final class FirstStateMachineIT {
 
     private static final Path TUTORIAL = Path.of("../../docs/start/tutorial.md");
     private static final Path COUNTER = Path.of("../../docs/guides/state-machine.md");
-    private static final Path SECOND_VARIANT = Path.of("../../docs/guides/second-variant.md");
     private static final Path TIMERS = Path.of("../../docs/guides/timers.md");
     /** Two nodes begin a group without the third, which a reader does not overtake, and a script may. */
     private static final String AWAIT_ALL_NODES = """
@@ -59,10 +58,9 @@ final class FirstStateMachineIT {
     @Test
     void listingsAreTheFilesThatAreWritten() throws Exception {
         List<Tutorial.Source> listings = new ArrayList<>();
-        for (Path page : List.of(TUTORIAL, COUNTER, SECOND_VARIANT, TIMERS)) {
+        for (Path page : List.of(TUTORIAL, COUNTER, TIMERS)) {
             listings.addAll(Tutorial.read(page).sources());
         }
-        listings.removeIf(listing -> listing.path().equals("n1.yaml")); // an edit that the reader makes
         Map<String, String> files = Stream.of(Sample.values())
                 .flatMap(sample -> files(sample).entrySet().stream())
                 .filter(file -> file.getKey().startsWith("src/"))
@@ -150,8 +148,8 @@ final class FirstStateMachineIT {
 
     @Test
     @Timeout(540)
-    void counterAndSecondVariantGuidesPrintWhatTheySay() throws Exception {
-        run(new Terminal(directory), COUNTER, SECOND_VARIANT);
+    void counterGuidePrintsWhatItSays() throws Exception {
+        run(new Terminal(directory), COUNTER);
     }
 
     @Test
@@ -160,16 +158,14 @@ final class FirstStateMachineIT {
         run(new Terminal(directory), TIMERS);
     }
 
-    /** Runs the commands of the pages in one terminal session. */
-    private static void run(Terminal terminal, Path... pages) throws Exception {
-        List<Command> listed = new ArrayList<>();
-        for (Path page : pages) {
-            listed.addAll(Tutorial.read(page).commands());
-        }
+    /** Runs the commands of the page in one terminal session. */
+    private static void run(Terminal terminal, Path page) throws Exception {
+        List<Command> listed = Tutorial.read(page).commands();
         assertThat(listed).hasSizeGreaterThan(10);
         List<Command> commands = new ArrayList<>();
         for (Command command : listed) {
-            if (command.line().startsWith("./dsfm transfer") || command.line().startsWith("pay() ")) {
+            if (Stream.of("./dsfm transfer", "pay() ", "./dsfm query --config n1.yaml value")
+                    .anyMatch(command.line()::startsWith)) {
                 commands.add(new Command(AWAIT_ALL_NODES, List.of()));
             } else if (command.line().equals("./dsfm activate 2")) {
                 commands.add(new Command(AWAIT_SHADOWS, List.of()));

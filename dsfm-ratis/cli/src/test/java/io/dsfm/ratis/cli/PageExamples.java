@@ -5,20 +5,28 @@ import io.dsfm.ratis.template.SampleFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** The Java in the pages for those who write clients, beside the counter of the tutorial, which it talks to. */
+/** The Java in the pages for those who write clients, beside the sample counter, which it talks to. */
 final class PageExamples {
 
     private static final Path DOCS = Path.of("../../docs");
-    private static final List<String> PAGES = List.of(
-            "guides/client.md",
-            "guides/resume-client.md",
-            "guides/result-stream.md",
-            "guides/provisional-results.md",
-            "guides/local-cluster.md",
-            "operating/security.md");
+    private static final Path CLIENT = DOCS.resolve("guides/client.md");
+    private static final Pattern JAVA = Pattern.compile("(?s)```java\n(.*?)```");
+    private static final Pattern MAIN_BODY = Pattern.compile("(?s)(?<=throws Exception \\{\n).*?(?=\n {4}})");
+
+    /** What a reader's IDE would add for the fragments. */
+    private static final String IMPORTS = """
+            import io.dsfm.ratis.stream.*;
+            import io.dsfm.ratis.tls.*;
+            import java.nio.file.*;
+            import java.time.*;
+            import java.util.*;
+            """;
 
     private PageExamples() {}
 
@@ -31,12 +39,8 @@ final class PageExamples {
     static Path compile(Path directory, UnaryOperator<String> change) throws IOException {
         new SampleFolder(Sample.COUNTER, "counter", SampleFolder.packageNameOf(Sample.COUNTER), "").write(directory);
         Path sources = directory.resolve("src");
-        for (String page : PAGES) {
-            for (Tutorial.Source source : Tutorial.read(DOCS.resolve(page)).sources()) {
-                if (source.path().endsWith(".java")) {
-                    Files.writeString(sources.resolve(source.path()), change.apply(source.text()));
-                }
-            }
+        for (var example : examples().entrySet()) {
+            Files.writeString(sources.resolve(example.getKey()), change.apply(example.getValue()));
         }
         Path classes = directory.resolve("target/classes");
         JavaFolder.compile(sources, classes);
@@ -48,5 +52,32 @@ final class PageExamples {
             }
         }
         return classes;
+    }
+
+    /** Returns the sources by file name. A fragment replaces the body of the first program's main method. */
+    private static Map<String, String> examples() throws IOException {
+        String adder = listing(CLIENT, "Submit bytes");
+        Map<String, String> examples = new HashMap<>(Map.of("Adder.java", adder));
+        Map<String, String> fragments = Map.of(
+                "Import", listing(CLIENT, "Resume after a crash"),
+                "Watch", listing(CLIENT, "Subscribe to results"),
+                "EarlyAdder", listing(CLIENT, "Use provisional results"),
+                "TlsOptions", listing(DOCS.resolve("operating/security.md"), "Connect clients"));
+        fragments.forEach((name, body) -> {
+            Matcher main = MAIN_BODY.matcher(adder.replace("Adder", name));
+            examples.put(name + ".java", IMPORTS + main.replaceFirst(Matcher.quoteReplacement(body)));
+        });
+        for (var source : Tutorial.read(DOCS.resolve("guides/local-cluster.md")).sources()) {
+            examples.put(source.path(), source.text());
+        }
+        return examples;
+    }
+
+    private static String listing(Path page, String heading) throws IOException {
+        return JAVA.matcher(Tutorial.section(page, heading))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
     }
 }

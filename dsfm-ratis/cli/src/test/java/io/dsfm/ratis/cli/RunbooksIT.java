@@ -22,7 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class RunbooksIT {
 
     private static final Path PAGES = Path.of("../../docs/operating");
-    private static final Path NEXT = Path.of("src/test/resources/counter-2/src/main");
     private static final Pattern PORT = Pattern.compile("(?:127\\.0\\.0\\.1|10\\.0\\.0\\.7):([78])10([1-4])");
 
     @TempDir
@@ -50,36 +49,41 @@ final class RunbooksIT {
     }
 
     private void startGroup() throws IOException {
-        Path classes = directory.resolve("counter-2");
-        JavaFolder.compile(NEXT.resolve("java"), classes);
-        type("./dsfm new ../counter", "cd ../counter", "mvn -q package");
-        type("cp -r '" + NEXT.resolve("resources").toAbsolutePath() + "/.' '" + classes + "'");
+        // This terminal's class path has a CDS archive, but also another application named "ledger".
+        type("./dsfm new ../ledger --sample ledger --application bank", "cd ../ledger");
+        // A service needs the real Maven, not the stand-in at the front of the path.
+        type("build() { PATH=${PATH#*:} mvn -B -q package -Dmaven.test.skip; }");
+        type("build", "cp target/bank.jar ledger-1.jar");
+        type("sed -i 's/version = 1/version = 2/' src/main/java/com/example/*/Ledger.java");
+        type("build", "cp target/bank.jar ledger-2.jar");
         type("ports=(" + String.join(" ", ports.stream().map(String::valueOf).toList()) + ")");
         type("source '" + Path.of("src/test/resources/runbooks.sh").toAbsolutePath() + "'");
         Files.write(directory.resolve("certificates"), block("security.md", "Enable TLS"));
-        type("certify counter n1 n2 n3 n4", "configure counter 1 2 3", "start n1 n2 n3", "add 100");
+        type("certify ledger n1 n2 n3 n4", "configure ledger 1 2 3", "start n1 n2 n3", "ready n1");
+        type("open_accounts 100");
+        follow("recovery.md", "Replay a log");
         type("./dsfm activate 2 --despite-differences --config n1.yaml --deadline 1m");
         type("./dsfm snapshot --config n1.yaml --deadline 1m");
     }
 
     private void changeMembers() throws IOException {
-        type("configure_one counter 4  1 2 3 4");
+        type("configure_one ledger 4  1 2 3 4");
         follow("members.md", "Add a node");
         follow("members.md", "Remove a node");
         type("wait ${pid[n4]}", "rm -r data/n4", "add 1");
 
-        type("crash n1", "configure_one counter 4  2 3 4", "start_joining n4");
+        type("crash n1", "configure_one ledger 4  2 3 4", "start_joining n4");
         follow("members.md", "Replace a machine");
-        type("configure counter 2 3 4", "add 1");
+        type("configure ledger 2 3 4", "add 1");
 
-        type("./dsfm member list --config n2.yaml", "stop n3", "moved=3", "configure counter 2 3 4", "start n3");
+        type("./dsfm member list --config n2.yaml", "stop n3", "moved=3", "configure ledger 2 3 4", "start n3");
         follow("members.md", "Move a node", "n1", "n2");
         type("add 1");
     }
 
     /** The rebuilt node no longer has the old version either. */
     private void replaceADisk() {
-        type("stop n3", "rm -r data/n3", "variants=$NEW_ONLY", "configure counter 2 3 4", "start n3", "ready n3");
+        type("stop n3", "rm -r data/n3", "variants=$NEW_ONLY", "configure ledger 2 3 4", "start n3", "ready n3");
         type("add 1", "expect 104");
     }
 
@@ -92,9 +96,9 @@ final class RunbooksIT {
     }
 
     private void backUp() throws IOException {
-        type("sequence=$(add 0 | cut -f 1)", "add 1");
+        type("sequence=$(submit Open '{\"id\": 3}' | cut -f 1)", "add 1");
         follow("backups.md", "Back up", "n1", "n2");
-        type("gunzip <counter.backup.gz >piped.backup", "./dsfm verify piped.backup", "add 1");
+        type("gunzip <ledger.backup.gz >piped.backup", "./dsfm verify piped.backup", "add 1");
     }
 
     private void recoverFromQuorumLoss() throws IOException {

@@ -57,9 +57,23 @@ record Tutorial(List<Source> sources, List<Command> commands) {
     }
 
     static Tutorial read(Path file) throws IOException {
+        return parse(Files.readString(file));
+    }
+
+    /** Returns the text under a second-level heading. */
+    static String section(Path file, String heading) throws IOException {
+        return Pattern.compile("(?ms)^## " + Pattern.quote(heading) + "$(.*?)(?=^## |\\z)")
+                .matcher(Files.readString(file))
+                .results()
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no such section: " + file + ", " + heading))
+                .group(1);
+    }
+
+    static Tutorial parse(String text) {
         List<Source> sources = new ArrayList<>();
         List<Command> commands = new ArrayList<>();
-        Matcher block = BLOCK.matcher(Files.readString(file));
+        Matcher block = BLOCK.matcher(text);
         while (block.find()) {
             switch (block.group(2)) {
                 case "console" -> addCommands(block.group(3), commands);

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class UpgradingPageIT {
 
     private static final Path DOCUMENT = Path.of("../../docs/guides/upgrading.md");
+    private static final String SECTION = "Upgrade a low-level state machine";
+    private static final Path RUNNING = Path.of("../../docs/operating/running.md");
     private static final Path NEXT = Path.of("src/test/resources/counter-2/src/main");
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** Of the event that tells of a fee. */
@@ -85,13 +87,12 @@ final class UpgradingPageIT {
             files = sources.filter(Files::isRegularFile)
                     .collect(Collectors.toMap(file -> file.getFileName().toString(), UpgradingPageIT::text));
         }
-        List<Source> listings = Tutorial.read(DOCUMENT).sources();
+        List<Source> listings =
+                Tutorial.parse(Tutorial.section(DOCUMENT, SECTION)).sources();
 
-        assertThat(listings).hasSize(6);
+        assertThat(listings).hasSize(4);
         for (Source listing : listings) {
-            if (!listing.path().equals("restart")) {
-                assertThat(files.get(listing.path())).as(listing.path()).contains(listing.text());
-            }
+            assertThat(files.get(listing.path())).as(listing.path()).contains(listing.text());
         }
     }
 
@@ -113,8 +114,8 @@ final class UpgradingPageIT {
     @Test
     @Timeout(540)
     void oneRollingRestartLeadsToTheNextVersionWithoutAStop() throws Exception {
-        Tutorial page = Tutorial.read(DOCUMENT);
-        Source restart = page.sources().stream()
+        Tutorial page = Tutorial.parse(Tutorial.section(DOCUMENT, SECTION));
+        Source restart = Tutorial.read(RUNNING).sources().stream()
                 .filter(source -> source.path().equals("restart"))
                 .findFirst()
                 .orElseThrow();

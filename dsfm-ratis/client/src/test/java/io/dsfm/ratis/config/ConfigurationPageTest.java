@@ -30,6 +30,9 @@ final class ConfigurationPageTest {
     /** Keys whose values are lists of sections. */
     private static final Set<String> LISTS = Set.of("members", "permissions");
 
+    /** Defines a term that the tables use for a recurring range. */
+    private static final Pattern TERM = Pattern.compile("(?m)^- An? (\\*[a-z ]+\\*) is (.+)\\.$");
+
     /** What the page says of a key. */
     private record Row(String standard, String accepted) {}
 
@@ -92,7 +95,12 @@ final class ConfigurationPageTest {
 
     private static Map<String, Row> rows() throws IOException {
         Map<String, Row> rows = new LinkedHashMap<>();
-        Matcher row = ROW.matcher(Files.readString(PAGE));
+        String page = Files.readString(PAGE);
+        Matcher term = TERM.matcher(page);
+        while (term.find()) {
+            page = page.replace(term.group(1), term.group(2));
+        }
+        Matcher row = ROW.matcher(page);
         while (row.find()) {
             assertThat(rows.put(row.group(1), new Row(row.group(2), row.group(3))))
                     .as(row.group(1))

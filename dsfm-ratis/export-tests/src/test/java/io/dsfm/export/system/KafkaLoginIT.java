@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every login of docs/guides/export-kafka.md against one broker, with only the ACLs that the guide lists. */
+/** Every login of docs/guides/export.md against one broker, with only the ACLs that the guide lists. */
 final class KafkaLoginIT extends KafkaFixture {
 
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
