@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.proto.Status;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,10 +24,7 @@ record BackupSource(NodeAddress node, long throughIndex, String notice) {
      */
     static BackupSource of(List<NodeAnswer<Status>> states, @Nullable NodeAddress named) {
         NodeAnswer<Status> leader = GroupLeader.find(states).orElseThrow();
-        Status leading = leader.value();
-        if (leading == null) {
-            throw new IllegalStateException("the leader has no status: node=" + leader.address());
-        }
+        Status leading = Objects.requireNonNull(leader.value());
         // Only the leader's indexes count: a partitioned node may have released results at 'local' that never commit.
         long throughIndex = Math.max(leading.getCommitIndex(), leading.getReleasedIndex());
         if (named != null) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.host.JvmFlags;
 import io.dsfm.ratis.jar.ApplicationClassPath;
 import io.dsfm.ratis.wire.AddressCache;
@@ -90,6 +91,7 @@ public final class Dsfm implements Runnable {
         describeExitCodes(commandLine);
         return commandLine
                 .registerConverter(Path.class, new PathConverter())
+                .registerConverter(HostPort.class, GroupOptions::parseAddress)
                 .setExecutionStrategy(dsfm::execute)
                 .setParameterExceptionHandler(FailureReport::onUsageError)
                 .setExecutionExceptionHandler(FailureReport::onFailure);

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -47,7 +46,6 @@ final class GroupOptions {
             names = {"-n", "--nodes"},
             paramLabel = "HOST:PORT",
             split = ",",
-            converter = AddressConverter.class,
             description = "Connect to these client addresses, separated by commas (default: the " + NODES_VARIABLE
                     + " environment variable).")
     private @Nullable List<HostPort> nodes;
@@ -292,14 +290,11 @@ final class GroupOptions {
         return addresses;
     }
 
-    static final class AddressConverter implements ITypeConverter<HostPort> {
-        @Override
-        public HostPort convert(String value) {
-            try {
-                return HostPort.parse(value.strip());
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
-            }
+    static HostPort parseAddress(String value) {
+        try {
+            return HostPort.parse(value.strip());
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
         }
     }
 }

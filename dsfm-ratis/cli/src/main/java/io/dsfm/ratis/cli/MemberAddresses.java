@@ -11,7 +11,6 @@ final class MemberAddresses {
             names = "--raft-address",
             required = true,
             paramLabel = "HOST:PORT",
-            converter = GroupOptions.AddressConverter.class,
             description = "The new node's address for other nodes.")
     private HostPort raft;
 
@@ -19,14 +18,12 @@ final class MemberAddresses {
             names = "--client-address",
             required = true,
             paramLabel = "HOST:PORT",
-            converter = GroupOptions.AddressConverter.class,
             description = "The new node's address for clients.")
     private HostPort client;
 
     @Option(
             names = "--http-address",
             paramLabel = "HOST:PORT",
-            converter = GroupOptions.AddressConverter.class,
             description = "The new node's address for the live page and monitoring, if it has one.")
     private @Nullable HostPort http;
 

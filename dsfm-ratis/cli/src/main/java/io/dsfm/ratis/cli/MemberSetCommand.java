@@ -18,24 +18,15 @@ final class MemberSetCommand extends GroupCommand {
     @Parameters(paramLabel = "NODE", description = "The node id.")
     private String node;
 
-    @Option(
-            names = "--raft-address",
-            paramLabel = "HOST:PORT",
-            converter = GroupOptions.AddressConverter.class,
-            description = "The new address for other nodes.")
+    @Option(names = "--raft-address", paramLabel = "HOST:PORT", description = "The new address for other nodes.")
     private @Nullable HostPort raft;
 
-    @Option(
-            names = "--client-address",
-            paramLabel = "HOST:PORT",
-            converter = GroupOptions.AddressConverter.class,
-            description = "The new address for clients.")
+    @Option(names = "--client-address", paramLabel = "HOST:PORT", description = "The new address for clients.")
     private @Nullable HostPort client;
 
     @Option(
             names = "--http-address",
             paramLabel = "HOST:PORT",
-            converter = GroupOptions.AddressConverter.class,
             description = "The new address for the live page and monitoring.")
     private @Nullable HostPort http;
 

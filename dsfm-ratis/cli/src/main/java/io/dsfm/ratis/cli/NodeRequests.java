@@ -265,11 +265,6 @@ final class NodeRequests {
                         ExitCode.USAGE, "no such node: found '" + node + "'; accepted: one of " + members));
     }
 
-    /** Returns the application that the group runs. */
-    static String application(GroupOptions group) throws ConfigException, CommandException {
-        return anyStatus(group).getApplication();
-    }
-
     /** Returns only the first answer that has a value, or else all answers. */
     static <T> List<NodeAnswer<T>> askUntilAnswered(
             List<NodeAddress> nodes, GroupOptions group, Duration timeout, Request<T> request)
@@ -277,16 +272,17 @@ final class NodeRequests {
         return ask(nodes, group, timeout, request, true);
     }
 
-    /** Returns the status of any node, retrying until one answers or the deadline passes. */
-    private static Status anyStatus(GroupOptions group) throws ConfigException, CommandException {
+    /** Returns the application that the group runs, retrying until a node answers or the deadline passes. */
+    static String application(GroupOptions group) throws ConfigException, CommandException {
         try {
             List<NodeAnswer<Status>> before = List.of();
             while (true) {
                 // Take the first answer, so that a hung node does not use up the whole deadline.
-                List<NodeAnswer<Status>> answers = ask(group.nodes(), group, group.left(), NodeClient::glance, true);
+                List<NodeAnswer<Status>> answers =
+                        askUntilAnswered(group.nodes(), group, group.left(), NodeClient::glance);
                 Status first = answers.get(0).value();
                 if (first != null) {
-                    return first;
+                    return first.getApplication();
                 }
                 if (GroupLeader.isOver(group)) {
                     // The deadline may have cut the last attempt short, which would hide a reason such as an expired

@@ -5,7 +5,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,9 +110,7 @@ public final class OutputFile implements AutoCloseable {
     void finish() throws IOException {
         out.close();
         if (temporary != null) {
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                channel.force(true);
-            }
+            DurableFile.force(temporary);
             Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
             DurableFile.force(file.getParent());
         }

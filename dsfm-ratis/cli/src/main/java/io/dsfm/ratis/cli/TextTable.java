@@ -32,11 +32,7 @@ final class TextTable {
             throw new IllegalArgumentException(
                     "wrong number of cells: cells=" + cells.length + ", columns=" + right.length);
         }
-        String[] texts = new String[cells.length];
-        for (int i = 0; i < cells.length; i++) {
-            texts[i] = String.valueOf(cells[i]);
-        }
-        rows.add(texts);
+        rows.add(Arrays.stream(cells).map(String::valueOf).toArray(String[]::new));
     }
 
     /** Adds a row whose remaining columns hold {@code filler}. */

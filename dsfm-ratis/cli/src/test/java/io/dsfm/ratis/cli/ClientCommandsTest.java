@@ -9,6 +9,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.gateway.FakeGroup;
 import io.dsfm.ratis.gateway.FakeNode;
 import io.dsfm.ratis.gateway.FakeNode.Fate;
@@ -141,6 +142,7 @@ final class ClientCommandsTest {
     void aDeadlineThatPassesWhileTheClientStartsIsATimeoutToo() {
         GroupOptions options = new GroupOptions();
         new CommandLine(CommandSpec.create().addMixin("group", CommandSpec.forAnnotatedObject(options)))
+                .registerConverter(HostPort.class, GroupOptions::parseAddress)
                 .parseArgs("--nodes", first.hostPort().toString());
         group.lead(null);
         CompletableFuture<?> expired;
