@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.api;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -82,10 +83,10 @@ public final class ApiPorts {
                     host.config(),
                     "api.address",
                     "cannot listen at " + host.api().address() + " ("
-                            + rootCause(e).getMessage() + ")",
+                            + DiskFault.rootCause(e).getMessage() + ")",
                     "an address of this machine with a free port");
         } catch (ServiceConfigurationError | LinkageError e) {
-            throw unusable(host.config(), "the API port cannot be loaded: " + rootCause(e));
+            throw unusable(host.config(), "the API port cannot be loaded: " + DiskFault.rootCause(e));
         } finally {
             thread.setContextClassLoader(before);
         }
@@ -98,7 +99,7 @@ public final class ApiPorts {
                     .findFirst()
                     .orElseThrow(() -> unusable(config, "the API port is not installed"));
         } catch (ServiceConfigurationError | LinkageError e) {
-            throw unusable(config, "the API port cannot be loaded: " + rootCause(e));
+            throw unusable(config, "the API port cannot be loaded: " + DiskFault.rootCause(e));
         }
     }
 
@@ -131,14 +132,6 @@ public final class ApiPorts {
         } catch (URISyntaxException | IllegalArgumentException e) {
             return null;
         }
-    }
-
-    private static Throwable rootCause(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 
     private static ConfigException unusable(NodeConfig config, String found) {

@@ -93,12 +93,6 @@ public final class NodeLifecycle {
         }
     }
 
-    /** Whether shutdown has begun. */
-    public boolean isStopping() {
-        NodeState current = state;
-        return current == NodeState.STOPPING || current == NodeState.STOPPED;
-    }
-
     /**
      * Waits until the node is {@code REMOVED}, {@code FAILED} or {@code STOPPED}.
      *

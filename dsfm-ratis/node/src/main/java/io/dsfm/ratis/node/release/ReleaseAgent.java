@@ -369,31 +369,27 @@ public final class ReleaseAgent {
 
     /** Sets the session window and timeout reported to clients. */
     public void settings(Settings settings) {
-        withPublisher(to -> to.settings(settings));
+        command(() -> publisher.settings(settings));
     }
 
     /** Routes the outcomes of this session and sender to {@code sink}. */
     public void attach(long clientId, long sessionId, Owner sender, OutcomeSink sink) {
-        withPublisher(to -> to.attach(clientId, sessionId, sender, sink));
+        command(() -> publisher.attach(clientId, sessionId, sender, sink));
     }
 
     /** Routes the outcome of an attempt to open a session to {@code sink}, and then the outcomes of that session. */
     public void attachOpening(long clientId, long correlationId, Owner sender, OutcomeSink sink) {
-        withPublisher(to -> to.attachOpening(clientId, correlationId, sender, sink));
+        command(() -> publisher.attachOpening(clientId, correlationId, sender, sink));
     }
 
     /** Stops routing these clients' outcomes to {@code sink}. */
     public void detach(long[] clientIds, OutcomeSink sink) {
-        withPublisher(to -> to.detach(clientIds, sink));
+        command(() -> publisher.detach(clientIds, sink));
     }
 
     /** Sends the new leader to every attached client. */
     public void announce(Leader leader) {
-        withPublisher(to -> to.announce(leader));
-    }
-
-    private void withPublisher(Consumer<ResultPublisher> action) {
-        command(() -> action.accept(publisher));
+        command(() -> publisher.announce(leader));
     }
 
     /** Prepares for a snapshot installation. Once this completes, commits are ignored until {@link #restart}. */

@@ -142,6 +142,6 @@ final class NodeLifecycleTest {
 
         lifecycle.endStop();
         lifecycle.awaitTermination();
-        assertThat(lifecycle.isStopping()).isTrue();
+        assertThat(lifecycle.state()).isEqualTo(NodeState.STOPPED);
     }
 }
