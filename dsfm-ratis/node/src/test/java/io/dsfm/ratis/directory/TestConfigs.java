@@ -15,7 +15,8 @@ public final class TestConfigs {
 
     private TestConfigs() {}
 
-    public static NodeConfig config(String group, String node, String application, List<String> variants, Path directory) {
+    public static NodeConfig config(
+            String group, String node, String application, List<String> variants, Path directory) {
         return config(group, node, List.of(node), application, variants, directory);
     }
 

@@ -40,8 +40,8 @@ final class RatisTimersTest {
 
             assertThat(busy)
                     .hasSizeGreaterThan(5)
-                    .allSatisfy(
-                            timer -> assertThat(timer.getSnapshot().getClass().getName()).contains("HdrReservoir"));
+                    .allSatisfy(timer ->
+                            assertThat(timer.getSnapshot().getClass().getName()).contains("HdrReservoir"));
         }
     }
 }

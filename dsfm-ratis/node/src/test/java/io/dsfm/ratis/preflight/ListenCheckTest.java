@@ -1,8 +1,8 @@
 package io.dsfm.ratis.preflight;
 
-import io.dsfm.ratis.config.Api;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
