@@ -4,18 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Finds the culprit of a divergence by testing each suspect alone. */
-final class CulpritSearch {
+record CulpritSearch(Trial trial, Run.Options options) {
 
     /** The maximum number of generated inputs for a suspect that passes the original steps alone. */
     private static final long MAX_INPUTS = 4_000;
-
-    private final Trial trial;
-    private final Run.Options options;
-
-    CulpritSearch(Trial trial, Run.Options options) {
-        this.trial = trial;
-        this.options = options;
-    }
 
     /** Blames a suspect if it is the only one that fails alone; otherwise returns the failure unchanged. */
     Trial.Found decide(Trial.Found found, List<Step> steps) {

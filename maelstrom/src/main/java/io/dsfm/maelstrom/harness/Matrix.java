@@ -16,11 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-public final class Matrix {
-
-    private final MatrixOptions options;
-    private final Function<String, @Nullable Checker> checkers;
-    private final PrintStream out;
+public record Matrix(MatrixOptions options, Function<String, @Nullable Checker> checkers, PrintStream out) {
 
     /**
      * The parameters of a matrix. {@code timeLimit}, {@code ratePerSecond} and {@code faultInterval} apply to each
@@ -39,12 +35,6 @@ public final class Matrix {
             long seed,
             Path binary,
             Path store) {}
-
-    public Matrix(MatrixOptions options, Function<String, @Nullable Checker> checkers, PrintStream out) {
-        this.options = options;
-        this.checkers = checkers;
-        this.out = out;
-    }
 
     /** Runs the tests and returns all results. */
     public List<RunResult> run() throws IOException, InterruptedException {

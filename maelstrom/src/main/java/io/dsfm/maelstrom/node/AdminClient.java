@@ -29,20 +29,10 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Failure: a future fails with an {@link IOException} if the node refuses the request or closes the connection.
  */
-final class AdminClient {
+record AdminClient(LocalTransport transport, EventLoop eventLoop, HostPort address) {
 
     private static final long CORRELATION_ID = 1;
     private static final int CONNECT_MILLIS = 1_000;
-
-    private final LocalTransport transport;
-    private final EventLoop eventLoop;
-    private final HostPort address;
-
-    AdminClient(LocalTransport transport, EventLoop eventLoop, HostPort address) {
-        this.transport = transport;
-        this.eventLoop = eventLoop;
-        this.address = address;
-    }
 
     CompletableFuture<Status> status() {
         StatusRequest.Builder request =

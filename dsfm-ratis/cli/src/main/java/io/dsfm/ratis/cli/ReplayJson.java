@@ -25,17 +25,7 @@ import java.util.Locale;
  *
  * <p>Threading: the thread that runs the replay.
  */
-final class ReplayJson implements ReplayReport {
-
-    private final PrintWriter out;
-    private final PrintWriter err;
-    private final TextFormat format;
-
-    ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) {
-        this.format = format;
-        this.out = out;
-        this.err = err;
-    }
+record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implements ReplayReport {
 
     @Override
     public void onNote(String note) {

@@ -22,29 +22,14 @@ import org.jspecify.annotations.Nullable;
  * or a jar.
  *
  * <p>Threading: not thread-safe.
+ *
+ * @param config the node's configuration; null if none was given
+ * @param where describes the replay, for messages
  */
-final class ReplayVariants {
+record ReplayVariants(
+        DataIdentity data, @Nullable NodeConfig config, String where, List<StateMachineProvider> onClassPath) {
 
     private static final String JAR = ".jar";
-
-    private final DataIdentity data;
-    private final @Nullable NodeConfig config;
-    private final String where;
-    private final List<StateMachineProvider> onClassPath;
-
-    /**
-     * Creates a resolver.
-     *
-     * @param config the node's configuration; null if none was given
-     * @param where describes the replay, for messages
-     */
-    ReplayVariants(
-            DataIdentity data, @Nullable NodeConfig config, String where, List<StateMachineProvider> onClassPath) {
-        this.data = data;
-        this.config = config;
-        this.where = where;
-        this.onClassPath = onClassPath;
-    }
 
     /** A provider and the name that selected it. */
     record Named(String name, StateMachineProvider provider) {}

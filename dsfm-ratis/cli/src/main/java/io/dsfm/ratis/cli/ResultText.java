@@ -12,18 +12,10 @@ import java.nio.ByteBuffer;
  *
  * <p>Threading: one thread at a time.
  */
-final class ResultText {
-
-    private final Formats formats;
-    private final boolean json;
+record ResultText(Formats formats, boolean json) {
 
     ResultText(TextFormat format, boolean json) {
         this(Formats.of(format), json);
-    }
-
-    ResultText(Formats formats, boolean json) {
-        this.formats = formats;
-        this.json = json;
     }
 
     String line(Result result) {

@@ -18,22 +18,12 @@ import java.util.Locale;
  *
  * <p>Threading: immutable.
  */
-final class TailText {
+record TailText(TextFormat format, boolean isJson, boolean isColoured) {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final long NANOS = 1_000_000_000L;
     private static final String EVENT_INDENT = " ".repeat(31);
-
-    private final TextFormat format;
-    private final boolean isJson;
-    private final boolean isColoured;
-
-    TailText(TextFormat format, boolean isJson, boolean isColoured) {
-        this.format = format;
-        this.isJson = isJson;
-        this.isColoured = isColoured;
-    }
 
     /** Returns one or more lines, without a final line break. */
     String lines(StreamResult result) {

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.replay;
 
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.replay.stored.LogSurvey;
-import io.dsfm.ratis.replay.stored.StoredSnapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param digest the digest of that state
  * @param survey a summary of the log that follows
  */
-public record ReplayStart(@Nullable StoredSnapshot snapshot, long index, long sequence, long digest, LogSurvey survey) {
+public record ReplayStart(@Nullable SnapshotName snapshot, long index, long sequence, long digest, LogSurvey survey) {
 
     /**
      * Returns the last sequence that is known to be committed, because a snapshot or checkpoint covers it. Later inputs

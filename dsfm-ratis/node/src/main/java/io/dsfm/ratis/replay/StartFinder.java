@@ -3,11 +3,11 @@ package io.dsfm.ratis.replay;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.replay.ReplayException.Kind;
 import io.dsfm.ratis.replay.stored.LogSurvey;
 import io.dsfm.ratis.replay.stored.StoredData;
 import io.dsfm.ratis.replay.stored.StoredLog;
-import io.dsfm.ratis.replay.stored.StoredSnapshot;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class StartFinder {
 
     /** Restores every variant and checks the log that follows. */
     ReplayStart start() throws IOException, DamagedDataException, ReplayException {
-        for (@Nullable StoredSnapshot snapshot : startingPoints()) {
+        for (@Nullable SnapshotName snapshot : startingPoints()) {
             if (snapshot == null ? startAtBeginning() : restore(snapshot)) {
                 VariantRun run = runs.get(0);
                 DigestPoint restored = run.now(run.lastIndex(), run.timestampNanos());
@@ -54,8 +54,8 @@ final class StartFinder {
     }
 
     /** Returns the possible starting points in order of preference. Null stands for the initial state. */
-    private List<@Nullable StoredSnapshot> startingPoints() {
-        List<@Nullable StoredSnapshot> startingPoints = new ArrayList<>(data.snapshots());
+    private List<@Nullable SnapshotName> startingPoints() {
+        List<@Nullable SnapshotName> startingPoints = new ArrayList<>(data.snapshots());
         startingPoints.removeIf(snapshot -> snapshot != null && !isFollowed(snapshot.index()));
         if (data.log().isEmpty() ? data.snapshots().isEmpty() : data.log().firstIndex() == StoredLog.BEGINNING) {
             startingPoints.add(null);
@@ -91,9 +91,9 @@ final class StartFinder {
         return version[0];
     }
 
-    private boolean restore(StoredSnapshot snapshot) throws ReplayException {
+    private boolean restore(SnapshotName snapshot) throws ReplayException {
         try {
-            snapshot.verify();
+            SnapshotFile.verify(snapshot.file());
         } catch (IOException e) {
             return skip(snapshot, e);
         }
@@ -111,7 +111,7 @@ final class StartFinder {
         return true;
     }
 
-    private boolean skip(StoredSnapshot snapshot, IOException why) {
+    private boolean skip(SnapshotName snapshot, IOException why) {
         damaged.add(snapshot.file() + " (" + why.getMessage() + ")");
         listener.onNote("skipping a damaged or deleted snapshot: " + snapshot.file() + " (" + why.getMessage() + ")");
         return false;
@@ -133,7 +133,7 @@ final class StartFinder {
                     "there is no snapshot, and the beginning of the log is missing: the log " + from + ", directory="
                             + data.directory());
         }
-        StoredSnapshot oldest = data.snapshots().get(data.snapshots().size() - 1);
+        SnapshotName oldest = data.snapshots().get(data.snapshots().size() - 1);
         return new ReplayException(
                 Kind.NOT_FOUND,
                 "the range starts before the retained data: every usable snapshot is after sequence "

@@ -11,8 +11,8 @@ import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.replay.ReplayException.Kind;
-import io.dsfm.ratis.replay.stored.StoredSnapshot;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -83,11 +83,11 @@ final class VariantRun implements AutoCloseable {
      *
      * @throws NoSuchFileException if a running node has deleted it meanwhile
      */
-    void restore(StoredSnapshot snapshot, SnapshotFile.Identity identity) throws ReplayException, NoSuchFileException {
+    void restore(SnapshotName snapshot, SnapshotFile.Identity identity) throws ReplayException, NoSuchFileException {
         replica.close();
         replica = create(provider.specificationVersion());
         try {
-            snapshot.read(identity, replica::restoreSnapshot);
+            SnapshotFile.read(snapshot.file(), identity, replica::restoreSnapshot);
         } catch (NoSuchFileException e) {
             throw e; // not the variant's fault
         } catch (VersionException e) {

@@ -10,9 +10,9 @@ import io.dsfm.ratis.node.upgrade.version.ComparedVersions;
 import io.dsfm.ratis.node.upgrade.version.Findings;
 import io.dsfm.ratis.node.upgrade.version.MinimalCounterexample;
 import io.dsfm.ratis.node.upgrade.version.VersionPair;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.replay.ReplayException.Kind;
 import io.dsfm.ratis.replay.stored.StoredData;
-import io.dsfm.ratis.replay.stored.StoredSnapshot;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -89,9 +89,10 @@ public final class VersionReplay {
 
     private void compare(VersionPair pair, ReplayStart start)
             throws IOException, DamagedDataException, ReplayException {
-        StoredSnapshot snapshot = start.snapshot();
+        SnapshotName snapshot = start.snapshot();
         if (snapshot != null) {
-            snapshot.read(SnapshotFile.Identity.of(data.identity()), pair.replica()::restoreSnapshot);
+            SnapshotFile.read(
+                    snapshot.file(), SnapshotFile.Identity.of(data.identity()), pair.replica()::restoreSnapshot);
         }
         pair.onRestored(Math.max(0, range.from() - 1));
         listener.onStart(start);

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Threading: one thread, which it blocks.
  */
-final class LinkChurn {
+record LinkChurn(
+        String group, List<HostPort> addresses, @Nullable ClientTls tls) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LinkChurn.class);
     /** Each reconnection runs the code at four connection ends, so the total exceeds the JIT threshold of 200 calls. */
@@ -38,16 +39,6 @@ final class LinkChurn {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /** The warm-up's own client has id 1. */
     private static final long FIRST_CLIENT_ID = 2;
-
-    private final String group;
-    private final List<HostPort> addresses;
-    private final @Nullable ClientTls tls;
-
-    LinkChurn(String group, List<HostPort> addresses, @Nullable ClientTls tls) {
-        this.group = group;
-        this.addresses = addresses;
-        this.tls = tls;
-    }
 
     /** Reconnects each node's peer connections, round robin. */
     void nodes(List<PeerNetwork> networks) throws InterruptedException {

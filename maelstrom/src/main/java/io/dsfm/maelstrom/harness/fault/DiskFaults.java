@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * <p>After a fault that can destroy acknowledged data, healing waits until the node has recovered it, because a group
  * of three does not tolerate the loss of two disks simultaneously.
  */
-final class DiskFaults {
+record DiskFaults(NodeCluster cluster, Targets targets, FaultListener listener) {
 
     private static final int MIN_SYNC_MILLIS = 10;
     private static final int MAX_SYNC_MILLIS = 300;
@@ -21,16 +21,6 @@ final class DiskFaults {
     private static final int TORN_SYNC_MILLIS = 400;
 
     private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(60);
-
-    private final NodeCluster cluster;
-    private final Targets targets;
-    private final FaultListener listener;
-
-    DiskFaults(NodeCluster cluster, Targets targets, FaultListener listener) {
-        this.cluster = cluster;
-        this.targets = targets;
-        this.listener = listener;
-    }
 
     Healer slow(String node) throws IOException {
         int millis = (int) targets.between(MIN_SYNC_MILLIS, MAX_SYNC_MILLIS);

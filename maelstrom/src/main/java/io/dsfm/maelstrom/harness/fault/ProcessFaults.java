@@ -5,20 +5,10 @@ import java.io.IOException;
 import java.util.List;
 
 /** Injects crashes, power cuts, pauses and clock jumps. */
-final class ProcessFaults {
+record ProcessFaults(NodeCluster cluster, Targets targets, FaultListener listener) {
 
     private static final int MAX_CLOCK_OFFSET_MILLIS = 300_000;
     private static final int MIN_CLOCK_OFFSET_MILLIS = 50;
-
-    private final NodeCluster cluster;
-    private final Targets targets;
-    private final FaultListener listener;
-
-    ProcessFaults(NodeCluster cluster, Targets targets, FaultListener listener) {
-        this.cluster = cluster;
-        this.targets = targets;
-        this.listener = listener;
-    }
 
     Healer kill(List<String> nodes) throws IOException, InterruptedException {
         listener.onFault("kill", nodes.toString());

@@ -6,19 +6,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Makes snapshots frequent and slow, and requests them just before other faults start and end. */
-public final class SnapshotFaults {
+public record SnapshotFaults(NodeCluster cluster, Targets targets, FaultListener listener) {
 
     private static final int MAX_DELAY_MILLIS = 1_000;
-
-    private final NodeCluster cluster;
-    private final Targets targets;
-    private final FaultListener listener;
-
-    SnapshotFaults(NodeCluster cluster, Targets targets, FaultListener listener) {
-        this.cluster = cluster;
-        this.targets = targets;
-        this.listener = listener;
-    }
 
     /**
      * The nodes' settings for a test with this fault. Small log segments let compaction overtake a node that is down.

@@ -9,15 +9,7 @@ import java.util.Random;
 import java.util.Set;
 
 /** Generates {@code g-counter} (increments only) and {@code pn-counter} (increments and decrements). */
-final class CounterWorkload implements Workload {
-
-    private final int smallestDelta;
-    private final Random random;
-
-    private CounterWorkload(int smallestDelta, Random random) {
-        this.smallestDelta = smallestDelta;
-        this.random = random;
-    }
+record CounterWorkload(int smallestDelta, Random random) implements Workload {
 
     static CounterWorkload growOnly(Random random) {
         return new CounterWorkload(0, random);

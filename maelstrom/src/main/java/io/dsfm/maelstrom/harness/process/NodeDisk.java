@@ -21,21 +21,13 @@ import java.util.stream.Stream;
  *
  * <p>Threading: one thread at a time.
  */
-public final class NodeDisk {
+public record NodeDisk(Path data, Path journal) {
 
     /** File names that differ only in an index or timestamp count as one kind of file. */
     private static final String NUMBERS = "[0-9a-f]{8,}|\\d+";
 
     /** Lock files have no content, and the run number file belongs to the Maelstrom adapter, not to DSFM. */
     private static final String SPARED = ".*(lock|[.]run)";
-
-    private final Path data;
-    private final Path journal;
-
-    NodeDisk(Path data, Path journal) {
-        this.data = data;
-        this.journal = journal;
-    }
 
     /** Injects a fault into the running process. Requires the agent. */
     public void set(DiskControl.Fault fault, int millis) throws IOException {

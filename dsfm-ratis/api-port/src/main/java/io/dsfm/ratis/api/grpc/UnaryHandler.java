@@ -31,19 +31,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: a call is handled on its connection's event loop, and answered on the thread that completes its future.
  */
-final class UnaryHandler implements ServerCallHandler<byte[], byte[]> {
+record UnaryHandler(Methods methods, Admission admission) implements ServerCallHandler<byte[], byte[]> {
 
     private static final Map<String, Metadata.Key<String>> HEADERS = Map.of(
             CallOptions.KEY_HEADER, Metadata.Key.of(CallOptions.KEY_HEADER, ASCII_STRING_MARSHALLER),
             CallOptions.RELEASE_HEADER, Metadata.Key.of(CallOptions.RELEASE_HEADER, ASCII_STRING_MARSHALLER));
-
-    private final Methods methods;
-    private final Admission admission;
-
-    UnaryHandler(Methods methods, Admission admission) {
-        this.methods = methods;
-        this.admission = admission;
-    }
 
     /** Returns the caller that the transport has authenticated. */
     static Caller caller(ServerCall<?, ?> call) {

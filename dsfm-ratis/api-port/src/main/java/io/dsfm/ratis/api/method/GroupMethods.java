@@ -21,18 +21,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The unary methods of {@code dsfm.v1.Group}, which pass bytes to any state machine. */
-public final class GroupMethods {
+public record GroupMethods(ApiHost host, Forwarder forwarder) {
 
     /** The service {@code dsfm.v1.Group}. */
     public static final ServiceDescriptor SERVICE = GroupProto.getDescriptor().findServiceByName("Group");
-
-    private final ApiHost host;
-    private final Forwarder forwarder;
-
-    GroupMethods(ApiHost host, Forwarder forwarder) {
-        this.host = host;
-        this.forwarder = forwarder;
-    }
 
     List<UnaryMethod> all() {
         return List.of(

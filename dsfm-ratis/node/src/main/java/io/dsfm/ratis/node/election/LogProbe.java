@@ -15,18 +15,10 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threading: any thread; non-blocking.
  */
-public final class LogProbe {
+public record LogProbe(PeerNetwork network, ElectionControl elections) {
 
     /** A healthy node replies within a few milliseconds; a hung node is not worth waiting for. */
     private static final long TIMEOUT_MILLIS = 40;
-
-    private final PeerNetwork network;
-    private final ElectionControl elections;
-
-    public LogProbe(PeerNetwork network, ElectionControl elections) {
-        this.network = network;
-        this.elections = elections;
-    }
 
     /**
      * Returns the last entry of each connected node, or {@link EntryId#NONE} if it does not reply in time.

@@ -16,27 +16,13 @@ import java.util.function.Supplier;
  * Creates the replicas of one variant and restores them from the node's snapshots.
  *
  * <p>Threading: the instance's thread.
+ *
+ * @param machines creates the provider's state machines in their initial state
+ * @param outputBytesMax the maximum output size for one input
  */
-public final class StoredReplicas implements MachineStore {
-
-    private final StateMachineProvider provider;
-    private final Supplier<StateMachine> machines;
-    private final int outputBytesMax;
-    private final SnapshotStore store;
-
-    /**
-     * Creates a store.
-     *
-     * @param machines creates the provider's state machines in their initial state
-     * @param outputBytesMax the maximum output size for one input
-     */
-    public StoredReplicas(
-            StateMachineProvider provider, Supplier<StateMachine> machines, int outputBytesMax, SnapshotStore store) {
-        this.provider = provider;
-        this.machines = machines;
-        this.outputBytesMax = outputBytesMax;
-        this.store = store;
-    }
+public record StoredReplicas(
+        StateMachineProvider provider, Supplier<StateMachine> machines, int outputBytesMax, SnapshotStore store)
+        implements MachineStore {
 
     @Override
     public Replica create() {

@@ -16,25 +16,12 @@ import org.slf4j.LoggerFactory;
  * shutdown could later help elect a leader that lacks a released result.
  *
  * <p>Threading: the thread that closes the node.
+ *
+ * @param directory the node's data directory
  */
-public final class GracefulShutdown {
+public record GracefulShutdown(RecoveryState recovery, Path directory, RaftDirectory storage) {
 
     private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
-
-    private final RecoveryState recovery;
-    private final Path directory;
-    private final RaftDirectory storage;
-
-    /**
-     * Creates the shutdown step for a node.
-     *
-     * @param directory the node's data directory
-     */
-    public GracefulShutdown(RecoveryState recovery, Path directory, RaftDirectory storage) {
-        this.recovery = recovery;
-        this.directory = directory;
-        this.storage = storage;
-    }
 
     /**
      * Writes the marker if every acknowledged entry is on disk. Call it after everything is closed.

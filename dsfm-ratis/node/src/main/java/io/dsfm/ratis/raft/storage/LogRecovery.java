@@ -23,29 +23,16 @@ import org.slf4j.LoggerFactory;
  * candidate that also lacks them. A single-node group refuses to start.
  *
  * <p>Threading: one thread, before the node starts.
+ *
+ * @param newest the newest stored result, whose term is unknown; its index is -1 if there is none
+ * @param isAlone whether this is the group's only node
  */
-public final class LogRecovery {
+public record LogRecovery(RaftDirectory group, Watermark newest, boolean isAlone) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
     /** Left by a crash during the node's first start; Ratis deletes it. */
     private static final String UNFINISHED_VOTE = "raft-meta.tmp";
-
-    private final RaftDirectory group;
-    private final Watermark newest;
-    private final boolean isAlone;
-
-    /**
-     * Prepares to check a log.
-     *
-     * @param newest the newest stored result, whose term is unknown; its index is -1 if there is none
-     * @param isAlone whether this is the group's only node
-     */
-    public LogRecovery(RaftDirectory group, Watermark newest, boolean isAlone) {
-        this.group = group;
-        this.newest = newest;
-        this.isAlone = isAlone;
-    }
 
     /**
      * Checks the log and repairs its end if necessary.

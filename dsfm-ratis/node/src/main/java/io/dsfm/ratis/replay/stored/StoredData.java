@@ -27,23 +27,15 @@ import java.util.List;
  *
  * <p>Failure: {@link ConfigException} if the path is not a data directory; {@link DamagedDataException} if it is
  * damaged.
+ *
+ * @param identity the node and group that the data belongs to
+ * @param snapshots newest first
  */
-public final class StoredData implements Closeable {
+public record StoredData(Path directory, DataIdentity identity, List<SnapshotName> snapshots, StoredLog log)
+        implements Closeable {
 
     /** A running node may rename a file between listing and opening, but rarely several times in a row. */
     private static final int OPEN_ATTEMPTS = 10;
-
-    private final Path directory;
-    private final DataIdentity identity;
-    private final List<StoredSnapshot> snapshots;
-    private final StoredLog log;
-
-    private StoredData(Path directory, DataIdentity identity, List<StoredSnapshot> snapshots, StoredLog log) {
-        this.directory = directory;
-        this.identity = identity;
-        this.snapshots = snapshots;
-        this.log = log;
-    }
 
     public static StoredData open(Path directory) throws IOException, ConfigException, DamagedDataException {
         DataIdentity identity = identity(directory);
@@ -52,7 +44,7 @@ public final class StoredData implements Closeable {
             try {
                 // List the snapshots first. The log then connects to at least one of them, even after a concurrent
                 // purge.
-                List<StoredSnapshot> snapshots = snapshots(storage);
+                List<SnapshotName> snapshots = snapshots(storage);
                 return new StoredData(
                         directory,
                         identity,
@@ -103,13 +95,10 @@ public final class StoredData implements Closeable {
     }
 
     /** Also looks in the directory that an interrupted snapshot installation leaves behind. */
-    private static List<StoredSnapshot> snapshots(RaftDirectory storage) throws IOException {
+    private static List<SnapshotName> snapshots(RaftDirectory storage) throws IOException {
         List<SnapshotName> installed =
                 Files.isDirectory(storage.snapshots()) ? SnapshotName.in(storage.snapshots()) : List.of();
-        List<SnapshotName> found = installed.isEmpty() ? storage.allSnapshots() : installed;
-        return found.stream()
-                .map(each -> new StoredSnapshot(each.file(), each.term(), each.index()))
-                .toList();
+        return installed.isEmpty() ? storage.allSnapshots() : installed;
     }
 
     static DamagedDataException damaged(Path file, String found) {
@@ -117,24 +106,6 @@ public final class StoredData implements Closeable {
                 file,
                 found,
                 "nothing was changed. Replay the directory of another node of the group, which holds the same inputs");
-    }
-
-    public Path directory() {
-        return directory;
-    }
-
-    /** Returns the node and group that the data belongs to. */
-    public DataIdentity identity() {
-        return identity;
-    }
-
-    /** Returns the snapshots, newest first. */
-    public List<StoredSnapshot> snapshots() {
-        return snapshots;
-    }
-
-    public StoredLog log() {
-        return log;
     }
 
     @Override

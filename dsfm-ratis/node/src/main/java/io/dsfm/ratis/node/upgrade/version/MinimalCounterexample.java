@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-public final class MinimalCounterexample {
+public record MinimalCounterexample(ComparedVersions versions, int outputBytesMax, String kind) {
 
     private static final String INPUT = "input";
     private static final String DEADLINE = "deadline";
@@ -28,16 +28,6 @@ public final class MinimalCounterexample {
     private static final long SESSION_NANOS = 600_000_000_000L;
     /** An arbitrary start time, far from overflow. */
     private static final long START_NANOS = 1_600_000_000_000_000_000L;
-
-    private final ComparedVersions versions;
-    private final int outputBytesMax;
-    private final String kind;
-
-    private MinimalCounterexample(ComparedVersions versions, int outputBytesMax, String kind) {
-        this.versions = versions;
-        this.outputBytesMax = outputBytesMax;
-        this.kind = kind;
-    }
 
     /**
      * Searches for a minimal counterexample.
