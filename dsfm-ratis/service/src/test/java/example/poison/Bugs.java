@@ -79,6 +79,19 @@ public class Bugs {
         }
     }
 
+    /** Opts out of the budget. */
+    @Service(
+            application = "bugs",
+            proto = ProbeProto.class,
+            name = "Probe",
+            steps = Long.MAX_VALUE,
+            memoryBytes = Long.MAX_VALUE)
+    public static final class Unlimited extends Bugs {
+        public Unlimited(State state) {
+            super(state);
+        }
+    }
+
     private record Link(long value, Object next) {}
 
     private static final class Expensive {
@@ -131,6 +144,7 @@ public class Bugs {
             case "fill" -> fill(number);
             case "sum" -> notes.scan().stream().mapToLong(Row::key).sum();
             case "fill-large" -> fillLarge(number);
+            case "sound" -> LibraryBugs.sound();
             case "top" -> top();
             case "probe" -> probe() + count(number);
             case "mixed" -> mixed(number);
@@ -199,7 +213,7 @@ public class Bugs {
                 case "doubles-list" -> numbers.addAll(numbers);
                 case "squares" -> big = big.multiply(big);
                 case "collects" -> kept.add(Stream.generate(() -> bug).toList());
-                default -> throw new IllegalArgumentException(bug);
+                default -> LibraryBugs.repeat(bug);
             }
         }
     }

@@ -11,6 +11,7 @@ final class Costs {
     static final long LOOP_STEPS = 4;
     static final int CALL_STEPS = 24;
     static final int ARITHMETIC_CALL_STEPS = 4;
+    static final int TIME_CALL_STEPS = 100;
     static final int SLOW_CALL_STEPS = 3_000;
     static final int EXCEPTION_STEPS = 5_000;
     static final int LOG_STEPS = 25_000;
@@ -41,4 +42,9 @@ final class Costs {
     static final int MIGRATION_BYTES = 512;
 
     private Costs() {}
+
+    /** The steps to compute a number of this size. Multiplication takes more than linear time. */
+    static long ofNumber(long bytes) {
+        return Budget.times(2 * bytes, (long) Math.sqrt((double) bytes));
+    }
 }

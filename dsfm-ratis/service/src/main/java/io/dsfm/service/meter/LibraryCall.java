@@ -1,16 +1,13 @@
 package io.dsfm.service.meter;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.MethodInsnNode;
 
 /**
  * What a call into the JDK or Protobuf does, judged by its name. Their code differs between versions and is not counted,
- * so the caller pays by the size of the last argument, the receiver or the result.
+ * so the caller pays by the size of the last argument or the result. A call may be a {@link SizedCall} as well.
  */
 enum LibraryCall {
     ORDINARY,
@@ -20,23 +17,11 @@ enum LibraryCall {
     APPENDS,
     /** Adds its last argument to a collection. */
     STORES,
-    /** Adds an element to a list at an index. */
-    INSERTS,
-    /** Removes an element from a list at an index. */
-    DELETES,
-    /** Copies as many elements as its last argument says. */
-    MOVES,
     /** Copies the content of its last argument. */
     COPIES,
     /** Allocates as many bytes as its last argument says. */
     RESERVES_BYTES,
     RESERVES_ELEMENTS,
-    /** Visits each element of its last operand, which is an argument or the receiver. */
-    VISITS_LAST,
-    /** Has two operands, and visits each element of the first. */
-    VISITS_FIRST,
-    /** Like {@link #VISITS_FIRST}, unless the operand is a set or a map. */
-    SEARCHES,
     /** Parses a pattern, or takes microseconds for another reason. */
     SLOW,
     PRINTS,
@@ -44,7 +29,14 @@ enum LibraryCall {
     GUARDS_LOG,
     /** Any other call of a logger. Whether it calls back, as for {@code toString}, depends on the node. */
     LOGS,
-    SLEEPS;
+    /** Returns a stream that no collection bounds. */
+    GENERATES,
+    /** Keeps all elements of its receiver, which is a stream. */
+    BUFFERS,
+    DEDUPLICATES,
+    /** Returns a collector that keeps elements. */
+    COLLECTS,
+    PARALLELIZES;
 
     private static final Pattern CONTAINER =
             Pattern.compile("java/(util|io)/.*|java/lang/StringBu(ilder|ffer)|.*\\$Builder");
@@ -55,14 +47,11 @@ enum LibraryCall {
             "java/lang/String(Builder|Buffer)?|java/util/(Arrays|Base64.*|HexFormat)|java/math/Big.*|.*/protobuf/ByteString");
     private static final Pattern ARITHMETIC = Pattern.compile("java/lang/(Math|StrictMath|Long|Integer|Character)");
     private static final Set<String> CREATES =
-            Set.of("toByteArray", "toByteString", "toString", "toArray", "toList", "collect", "clone", "copyOf");
+            Set.of("toByteArray", "toByteString", "toString", "toArray", "clone", "copyOf");
     private static final Set<String> RESERVES =
             Set.of("<init>", "allocate", "allocateDirect", "repeat", "copyOf", "ensureCapacity", "setLength");
-    private static final Pattern VISITS =
-            Pattern.compile("contains(All|Value)?|(lastI|i)ndexOf|remove(All|If)?|retainAll"
-                    + "|sort|reverse|shuffle|fill|max|min|frequency|stream|(deepH|h)ashCode|digest|update");
     private static final Set<String> SLOW_NAMES =
-            Set.of("format", "formatted", "matches", "find", "replaceAll", "compile", "parse", "getInstance", "sorted");
+            Set.of("format", "formatted", "matches", "find", "replaceAll", "compile", "parse", "getInstance");
     private static final Pattern LOGGER =
             Pattern.compile("(org/slf4j|org/apache/(commons/)?logging|java/util/logging)/.*|java/lang/System.Logger");
     private static final Set<String> LEVELS = Set.of("info", "warn", "warning", "error", "severe", "log");
@@ -74,20 +63,23 @@ enum LibraryCall {
         int last = arguments.length == 0 ? Type.VOID : arguments[arguments.length - 1].getSort();
         boolean isLastObject = last == Type.OBJECT || last == Type.ARRAY;
         boolean isJdk = owner.startsWith("java/");
-        if (name.equals("sleep") && isJdk) {
-            return owner.equals("java/lang/Thread") && last == Type.LONG ? SLEEPS : PRINTS;
+        boolean returnsStream = isJdk && call.desc.matches(".*\\)Ljava/util/stream/\\w*Stream;");
+        if (returnsStream && name.matches("range(Closed)?|iterate|generate|ints|longs|doubles|datesUntil")) {
+            return GENERATES;
+        } else if (returnsStream && name.startsWith("parallel")) {
+            return PARALLELIZES;
+        } else if (returnsStream && name.equals("distinct")) {
+            return DEDUPLICATES;
+        } else if (owner.matches("java/util/stream/\\w*Stream") && name.matches("toList|toArray|sorted")) {
+            return BUFFERS;
+        } else if (owner.equals("java/util/stream/Collectors") && name.matches("to.*|joining|groupingBy.*")) {
+            return COLLECTS;
+        } else if (owner.endsWith("$Builder") && name.matches("add.*Builder")) {
+            return GROWS;
         } else if (LOGGER.matcher(owner).matches()) {
             return name.matches("is.*Enabled.*|isLoggable") && call.desc.endsWith("Z") ? GUARDS_LOG : LOGS;
-        } else if (owner.equals("java/io/PrintStream")) {
+        } else if (owner.equals("java/io/PrintStream") || isJdk && name.equals("sleep")) {
             return PRINTS;
-        } else if (name.equals("toBuilder") && arguments.length == 0 && call.getOpcode() != Opcodes.INVOKESTATIC) {
-            return VISITS_LAST;
-        } else if (isJdk && name.equals("arraycopy") && last == Type.INT) {
-            return MOVES;
-        } else if (owner.matches("java/util/.*List")
-                && call.getOpcode() != Opcodes.INVOKESTATIC
-                && (name + call.desc).matches("(add\\(IL[^;]*;\\)V|remove\\(I\\).*)")) {
-            return name.equals("add") ? INSERTS : DELETES;
         } else if (isJdk && last == Type.INT && RESERVES.contains(name) && isSized(owner, name, arguments.length)) {
             return owner.startsWith("java/util/") && !call.desc.endsWith("[B") ? RESERVES_ELEMENTS : RESERVES_BYTES;
         } else if (last != Type.VOID
@@ -97,28 +89,8 @@ enum LibraryCall {
                 return isLastObject ? COPIES : APPENDS;
             }
             return !isLastObject ? GROWS : name.contains("All") || name.equals("<init>") ? COPIES : STORES;
-        } else if (isJdk && VISITS.matcher(name).matches()) {
-            return ofVisit(call, arguments);
         }
         return isJdk && SLOW_NAMES.contains(name) ? SLOW : ORDINARY;
-    }
-
-    private static LibraryCall ofVisit(MethodInsnNode call, Type[] arguments) {
-        List<Type> operands = new ArrayList<>(List.of(arguments));
-        if (call.getOpcode() != Opcodes.INVOKESTATIC && !call.owner.startsWith("java/security/")) {
-            operands.add(0, Type.getObjectType(call.owner));
-        }
-        if (operands.isEmpty()
-                || operands.get(0).getSort() < Type.ARRAY
-                || call.desc.startsWith("()") && call.name.equals("remove")) {
-            return ORDINARY;
-        } else if (operands.size() == 1) {
-            return VISITS_LAST;
-        }
-        if (operands.size() > 2 || operands.get(1).getSize() == 2) {
-            return SLOW;
-        }
-        return call.name.matches("contains(All)?|remove(All)?") ? SEARCHES : VISITS_FIRST;
     }
 
     /** The argument of another constructor may be a seed, a year or a value. */
@@ -127,11 +99,9 @@ enum LibraryCall {
                 || arguments == 1 && owner.matches("java/.*(List|Map|Set|Deque|Queue|Builder|Buffer|OutputStream)");
     }
 
-    /** How many times a call copies or visits its value. */
+    /** How many times a call copies its value. */
     static int factorOf(MethodInsnNode call) {
-        return call.name.equals("sort") || call.name.equals("toBuilder")
-                ? Costs.SORT_PASSES
-                : BUFFER.matcher(call.owner).matches() ? Costs.BUFFER_FACTOR : 1;
+        return BUFFER.matcher(call.owner).matches() ? Costs.BUFFER_FACTOR : 1;
     }
 
     /** Whether the result is a new value of any size. */
@@ -153,6 +123,9 @@ enum LibraryCall {
     static int stepsOf(MethodInsnNode call) {
         if (LEVELS.contains(call.name) && LOGGER.matcher(call.owner).matches()) {
             return Costs.LOG_STEPS;
+        }
+        if (call.owner.startsWith("java/time/") && call.desc.endsWith(";")) {
+            return Costs.TIME_CALL_STEPS;
         }
         boolean isArithmetic = ARITHMETIC.matcher(call.owner).matches() && !call.desc.contains(";");
         return isArithmetic ? Costs.ARITHMETIC_CALL_STEPS : Costs.CALL_STEPS;

@@ -1,7 +1,5 @@
 package io.dsfm.service.meter;
 
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,13 +113,6 @@ public final class Meter {
         allocate(meter, Costs.HEADER_BYTES + (long) Math.max(length, 0) * elementBytes);
     }
 
-    /** An array of arrays is about to be created. */
-    public static void onMatrix(int rows, int columns, @Nullable Meter meter, int elementBytes) {
-        allocate(
-                meter,
-                Budget.times(Math.max(rows, 0), Costs.HEADER_BYTES + (long) Math.max(columns, 0) * elementBytes));
-    }
-
     /** A collection is about to keep this value. */
     public static void onStored(@Nullable Object value, @Nullable Meter meter) {
         if (meter != null) {
@@ -143,49 +134,18 @@ public final class Meter {
         }
     }
 
-    /** A library has created this value. Multiplying large numbers takes more than linear time. */
+    /** A library has created this value. */
     public static void onCreated(@Nullable Object value, @Nullable Meter meter) {
         if (meter != null) {
             long bytes = Sizes.withElements(value);
-            step(meter, value instanceof Number ? 2 * bytes * (long) Math.sqrt((double) bytes) : 0);
+            step(meter, value instanceof Number ? Costs.ofNumber(bytes) : 0);
             allocate(meter, Costs.HEADER_BYTES + bytes);
         }
-    }
-
-    /** A library is about to go through this value, in {@code factor} passes. */
-    public static void onVisited(@Nullable Object value, @Nullable Meter meter, int factor) {
-        if (meter != null) {
-            step(meter, Sizes.own(value) * factor);
-        }
-    }
-
-    /** A library is about to look for an element in this value. */
-    public static void onSearched(@Nullable Object value, @Nullable Meter meter) {
-        if (!(value instanceof Set || value instanceof Map)) {
-            onVisited(value, meter, 1);
-        }
-    }
-
-    /** A list is about to move its elements from this index on. */
-    public static void onShifted(@Nullable Object list, int index, @Nullable Meter meter) {
-        if (meter != null) {
-            step(meter, Math.max(0, Sizes.own(list) / Costs.REFERENCE_BYTES - index) / 2);
-        }
-    }
-
-    /** Elements are about to be copied between arrays. */
-    public static void onMoved(int elements, @Nullable Meter meter) {
-        step(meter, Math.max(0, elements) / 2);
     }
 
     /** Makes a call run its logging code whatever the log level is, and also in a replay, where nothing is logged. */
     public static boolean isLogged(boolean isEnabled, @Nullable Meter meter) {
         return isEnabled || meter != null;
-    }
-
-    /** The thread is about to sleep. */
-    public static void onSleep(long millis, @Nullable Meter meter) {
-        step(meter, Budget.times(Math.max(millis, 0), Costs.MILLISECOND_STEPS));
     }
 
     /** Counts a lookup in a table, or one row of a scan. The row counts as memory once a collection keeps it. */
@@ -207,6 +167,11 @@ public final class Meter {
             step(meter, steps + (long) rowBytes * Costs.PARSE_STEPS);
             allocate(meter, allocatedBytes);
         }
+    }
+
+    /** Fails unless a value of this size fits. The value is counted once it exists. */
+    void requireRoom(long bytes) {
+        allocate(this, bytes > bytesLeft ? bytes : 0);
     }
 
     private void refund(long steps, long bytes) {

@@ -33,6 +33,9 @@ final class MeteredMethod {
     private static final String METER = Type.getInternalName(Meter.class);
     private static final String M = "L" + METER + ";";
     private static final String OBJECT = "Ljava/lang/Object;";
+    private static final String STREAMS = Type.getInternalName(MeteredStreams.class);
+    private static final String SIZED = Type.getInternalName(SizedCall.class);
+    private static final String[] BOXES = "Boolean Character Byte Short Integer Float Long Double".split(" ");
 
     /** By the operand of NEWARRAY, from T_BOOLEAN on. */
     private static final int[] ELEMENT_BYTES = {1, 2, 4, 8, 1, 2, 4, 8};
@@ -170,12 +173,9 @@ final class MeteredMethod {
         } else if (opcode == Opcodes.ANEWARRAY) {
             code.insertBefore(next, array(Costs.REFERENCE_BYTES));
         } else if (next instanceof MultiANewArrayInsnNode array) {
-            AbstractInsnNode bytes = new LdcInsnNode(array.desc.equals("[[B") ? 1 : Costs.REFERENCE_BYTES);
-            code.insertBefore(
-                    next,
-                    array.dims == 1
-                            ? array(Costs.REFERENCE_BYTES)
-                            : call("onMatrix", "II" + M + "I", new InsnNode(Opcodes.DUP2), meter(), bytes));
+            code.insertBefore(next, new LdcInsnNode(array.desc.equals("[[B") ? 1 : Costs.REFERENCE_BYTES));
+            code.insertBefore(next, charge(SizedCall.MATRIX, "(" + "I".repeat(array.dims + 1) + ")V"));
+            code.insertBefore(next, new InsnNode(Opcodes.POP));
         } else if (opcode == Opcodes.NEW && ((TypeInsnNode) next).desc.startsWith("java/")) {
             code.insert(next, allocation(Costs.ELEMENT_BYTES));
         } else if (next instanceof InvokeDynamicInsnNode dynamic) {
@@ -194,52 +194,81 @@ final class MeteredMethod {
         InsnNode copy = new InsnNode(Opcodes.DUP);
         LdcInsnNode factor = new LdcInsnNode(LibraryCall.factorOf(call));
         InsnList before = switch (kind) {
-            case ORDINARY, GUARDS_LOG -> new InsnList();
+            case ORDINARY, GUARDS_LOG, GENERATES, DEDUPLICATES, COLLECTS, PARALLELIZES -> new InsnList();
             case LOGS -> list(invoke("suspend", "()" + M), new InsnNode(Opcodes.POP));
             case APPENDS -> allocation(Costs.DIGITS_BYTES);
-            case INSERTS -> insertion();
-            case DELETES -> call("onShifted", OBJECT + "I" + M, new InsnNode(Opcodes.DUP2), meter());
-            case MOVES -> call("onMoved", "I" + M, copy, meter());
-            case SEARCHES ->
-                call("onSearched", OBJECT + M, new InsnNode(Opcodes.DUP2), new InsnNode(Opcodes.POP), meter());
+            case BUFFERS -> buffering(call);
             case GROWS -> allocation(Costs.ELEMENT_BYTES);
             case STORES -> call("onStored", OBJECT + M, copy, meter());
             case COPIES -> call("onCopied", OBJECT + M + "I", copy, meter(), factor);
             case RESERVES_BYTES -> array(1);
             case RESERVES_ELEMENTS -> array(Costs.REFERENCE_BYTES);
-            case VISITS_LAST -> call("onVisited", OBJECT + M + "I", copy, meter(), factor);
-            case VISITS_FIRST ->
-                call(
-                        "onVisited",
-                        OBJECT + M + "I",
-                        new InsnNode(Opcodes.DUP2),
-                        new InsnNode(Opcodes.POP),
-                        meter(),
-                        factor);
             case SLOW -> steps(Costs.SLOW_CALL_STEPS);
             case PRINTS -> steps(Costs.OUTPUT_STEPS);
-            case SLEEPS -> call("onSleep", "J" + M, new InsnNode(Opcodes.DUP2), meter());
         };
         code.insertBefore(call, before);
-        if (kind == LibraryCall.LOGS) {
-            code.insert(call, call("resume", M, meter()));
-        } else if (kind == LibraryCall.GUARDS_LOG) {
-            code.insert(call, list(meter(), invoke("isLogged", "(Z" + M + ")Z")));
-        } else if (LibraryCall.createsResult(call)) {
-            code.insert(call, created());
-        } else if (LibraryCall.removesResult(call)) {
-            code.insert(call, call("onRemoved", OBJECT + M, new InsnNode(Opcodes.DUP), meter()));
+        String operands = call.getOpcode() == Opcodes.INVOKESTATIC ? call.desc : "(" + OBJECT + call.desc.substring(1);
+        SizedCall.of(call).ifPresent(sized -> code.insertBefore(call, charge(sized, operands)));
+        String result = Type.getReturnType(call.desc).getInternalName();
+        TypeInsnNode cast = new TypeInsnNode(Opcodes.CHECKCAST, result);
+        InsnList after = switch (kind) {
+            case GENERATES -> counted(0, result);
+            case DEDUPLICATES -> counted(Costs.ELEMENT_BYTES, result);
+            case PARALLELIZES -> list(streams("sequential", OBJECT), cast);
+            case COLLECTS -> list(streams("collecting", "L" + result + ";"), cast);
+            case LOGS -> call("resume", M, meter());
+            case GUARDS_LOG -> list(meter(), invoke("isLogged", "(Z" + M + ")Z"));
+            default -> LibraryCall.createsResult(call) ? created() : new InsnList();
+        };
+        if (LibraryCall.removesResult(call)) {
+            after.add(call("onRemoved", OBJECT + M, new InsnNode(Opcodes.DUP), meter()));
         }
+        code.insert(call, after);
     }
 
-    /** The stack holds a list, an index and an element. The element waits in a spare variable. */
-    private InsnList insertion() {
-        int spareSlot = stepsSlot + 1;
-        InsnList steps = call("onStored", OBJECT + M, new InsnNode(Opcodes.DUP), meter());
-        steps.add(new VarInsnNode(Opcodes.ASTORE, spareSlot));
-        steps.add(call("onShifted", OBJECT + "I" + M, new InsnNode(Opcodes.DUP2), meter()));
-        steps.add(new VarInsnNode(Opcodes.ALOAD, spareSlot));
-        return steps;
+    /** The stack holds a stream, and at most one argument. */
+    private static InsnList buffering(MethodInsnNode call) {
+        InsnList wrap = counted(2 * Long.BYTES, call.owner);
+        if (!call.desc.startsWith("()")) {
+            wrap.insert(new InsnNode(Opcodes.SWAP));
+            wrap.add(new InsnNode(Opcodes.SWAP));
+        }
+        return wrap;
+    }
+
+    private static InsnList counted(int kept, String type) {
+        return list(new LdcInsnNode(kept), streams("counted", OBJECT + "I"), new TypeInsnNode(Opcodes.CHECKCAST, type));
+    }
+
+    private static AbstractInsnNode streams(String name, String parameters) {
+        return new MethodInsnNode(Opcodes.INVOKESTATIC, STREAMS, name, "(" + parameters + ")" + OBJECT);
+    }
+
+    /** Passes the top of the stack, which a method descriptor describes, as an array. It waits in spare variables. */
+    private InsnList charge(SizedCall sized, String descriptor) {
+        Type[] types = Type.getArgumentTypes(descriptor);
+        MethodNode out = new MethodNode();
+        InsnList reload = new InsnList();
+        out.visitFieldInsn(Opcodes.GETSTATIC, SIZED, sized.name(), "L" + SIZED + ";");
+        out.visitLdcInsn(types.length);
+        out.visitTypeInsn(Opcodes.ANEWARRAY, "java/lang/Object");
+        for (int i = 0; i < types.length; i++) {
+            int slot = stepsSlot + 1 + 2 * i;
+            out.instructions.insert(new VarInsnNode(types[i].getOpcode(Opcodes.ISTORE), slot));
+            reload.add(new VarInsnNode(types[i].getOpcode(Opcodes.ILOAD), slot));
+            out.visitInsn(Opcodes.DUP);
+            out.visitLdcInsn(i);
+            out.visitVarInsn(types[i].getOpcode(Opcodes.ILOAD), slot);
+            if (types[i].getSort() < Type.ARRAY) {
+                String box = "java/lang/" + BOXES[types[i].getSort() - Type.BOOLEAN];
+                out.visitMethodInsn(Opcodes.INVOKESTATIC, box, "valueOf", "(" + types[i] + ")L" + box + ";", false);
+            }
+            out.visitInsn(Opcodes.AASTORE);
+        }
+        out.instructions.add(meter());
+        out.visitMethodInsn(Opcodes.INVOKEVIRTUAL, SIZED, "charge", "([" + OBJECT + M + ")V", false);
+        out.instructions.add(reload);
+        return out.instructions;
     }
 
     private InsnList steps(long steps) {

@@ -5,9 +5,14 @@ import java.util.List;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassTooLargeException;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Handle;
 import org.objectweb.asm.MethodTooLargeException;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
@@ -57,6 +62,14 @@ public final class MeteringTransformer implements ClassTransformer {
         long fields = type.fields.stream()
                 .filter(field -> (field.access & Opcodes.ACC_STATIC) == 0)
                 .count();
+        for (MethodNode method : List.copyOf(type.methods)) {
+            for (AbstractInsnNode next : method.instructions) {
+                if (next instanceof InvokeDynamicInsnNode site
+                        && site.bsm.getName().equals("metafactory")) {
+                    expandReference(type, site);
+                }
+            }
+        }
         for (MethodNode method : type.methods) {
             if (method.instructions.size() > 0) {
                 new MeteredMethod(method).rewrite(fields);
@@ -69,6 +82,32 @@ public final class MeteringTransformer implements ClassTransformer {
         } catch (MethodTooLargeException | ClassTooLargeException e) {
             return classFile; // on every node alike
         }
+    }
+
+    /** Turns a method reference such as {@code list::add} into a lambda, so that it has a call site to charge. */
+    private static void expandReference(ClassNode type, InvokeDynamicInsnNode site) {
+        Handle target = (Handle) site.bsmArgs[1];
+        int opcode = target.isInterface() ? Opcodes.INVOKEINTERFACE : Opcodes.INVOKEVIRTUAL;
+        MethodInsnNode call = new MethodInsnNode(opcode, target.getOwner(), target.getName(), target.getDesc());
+        boolean isVirtual = target.getTag() == Opcodes.H_INVOKEVIRTUAL || target.getTag() == Opcodes.H_INVOKEINTERFACE;
+        boolean hasFlatCost = LibraryCall.of(call) == LibraryCall.ORDINARY && !LibraryCall.createsResult(call);
+        if (!isVirtual || hasFlatCost) {
+            return;
+        }
+        Type[] captured = Type.getArgumentTypes(site.desc);
+        String desc =
+                "(" + (captured.length > 0 ? captured[0] : Type.getObjectType(call.owner)) + call.desc.substring(1);
+        int access = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
+        MethodNode lambda = new MethodNode(access, "metered$" + type.methods.size(), desc, null, null);
+        for (Type parameter : Type.getArgumentTypes(desc)) {
+            lambda.visitVarInsn(parameter.getOpcode(Opcodes.ILOAD), lambda.maxLocals);
+            lambda.maxLocals += parameter.getSize();
+        }
+        lambda.instructions.add(call);
+        lambda.visitInsn(Type.getReturnType(desc).getOpcode(Opcodes.IRETURN));
+        type.methods.add(lambda);
+        boolean isInterface = (type.access & Opcodes.ACC_INTERFACE) != 0;
+        site.bsmArgs[1] = new Handle(Opcodes.H_INVOKESTATIC, type.name, lambda.name, desc, isInterface);
     }
 
     private static boolean isProtobuf(String name) {

@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,8 @@ final class Sizes {
         } else if (!isOfJdk(value)) {
             return data(value);
         } else if (value instanceof CharSequence text) {
+            return text.length();
+        } else if (value instanceof StringJoiner text) {
             return text.length();
         } else if (value instanceof Collection<?> collection) {
             return (long) collection.size() * Costs.REFERENCE_BYTES;

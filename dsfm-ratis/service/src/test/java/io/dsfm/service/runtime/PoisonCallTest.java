@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.poison.Bugs;
+import example.poison.LibraryBugs;
 import io.dsfm.ratis.jar.JarMachine;
 import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.service.Code;
@@ -87,6 +88,35 @@ final class PoisonCallTest {
             doubles-builder,       allocates too much memory
             doubles-list,          allocates too much memory
             collects,              allocates too much memory
+            range-sum,             runs too long
+            range-array,           allocates too much memory
+            range-list,            allocates too much memory
+            range-set,             allocates too much memory
+            range-groups,          allocates too much memory
+            range-joined,          allocates too much memory
+            iterate-list,          allocates too much memory
+            random-sorted,         allocates too much memory
+            distinct,              allocates too much memory
+            dates,                 allocates too much memory
+            parallel,              runs too long
+            add-reference,         allocates too much memory
+            append-reference,      allocates too much memory
+            factorial,             runs too long
+            power,                 runs too long
+            exponent,              runs too long
+            rounds,                runs too long
+            repeats,               allocates too much memory
+            replaces,              allocates too much memory
+            joins,                 allocates too much memory
+            cube,                  allocates too much memory
+            pads,                  runs too long
+            appends-range,         allocates too much memory
+            writes-range,          allocates too much memory
+            doubles-bytes,         allocates too much memory
+            adds-builders,         allocates too much memory
+            nests-messages,        allocates too much memory
+            sleeps-in-units,       runs too long
+            same-date,             runs too long
             """)
     void failsAndUndoesOnlyThatCall(String bug, String reason) throws IOException {
         Output failed = run(bug);
@@ -145,6 +175,18 @@ final class PoisonCallTest {
         driver.nowNanos = laterNanos;
 
         assertThat(driver.fire(3).failure).isNull();
+    }
+
+    @Test
+    void meteringChangesNoResultOfALibraryCall() throws IOException {
+        assertThat(text(run("sound").reply())).endsWith(" " + LibraryBugs.sound());
+    }
+
+    @Test
+    void theHighestLimitsLetACallOfAnySizeSucceed() throws IOException {
+        driver = new Driver(MeteredJar.open(Bugs.Unlimited.class, directory).create());
+
+        assertThat(text(run("fill 700000").reply())).endsWith(" 700001");
     }
 
     @Test
