@@ -44,12 +44,14 @@ final class FullDiskTest {
         try (Store store = new DiskStore(database)) {
             store.put("t", KEY, KEY);
             try (View view = store.freeze()) {
-                assertFillsUp(() -> {
-                    for (int row = 0; row < 64; row++) {
-                        store.put("t", bytes(8), bytes(4_096));
-                    }
+                while (database.rocks().getLongProperty("rocksdb.background-errors") == 0) {
+                    store.put("t", bytes(8), bytes(256 << 10));
                     awaitBackgroundWork(database.rocks()); // so that no flush is the first to fail
-                    return null;
+                }
+                // These writes need no flush, so RocksDB itself would accept all of them.
+                assertFillsUp(() -> {
+                    Thread.sleep(1);
+                    return store.put("t", KEY, KEY);
                 });
                 assertThat(view.get("t", KEY)).isEqualTo(KEY);
             }
@@ -82,6 +84,7 @@ final class FullDiskTest {
         while (rocks.getLongProperty("rocksdb.background-errors") == 0
                 && rocks.getLongProperty("rocksdb.num-immutable-mem-table")
                                 + rocks.getLongProperty("rocksdb.num-running-compactions")
+                                + rocks.getLongProperty("rocksdb.compaction-pending")
                         > 0) {
             Thread.sleep(1);
         }
