@@ -84,6 +84,9 @@ final class OutdatedConfigTest {
         assertThat(succeed("member remove n3")).isEqualTo("n3 is no longer a member");
         assertThat(succeed("member remove n3"))
                 .isEqualTo("nothing to do: n3 is not a member; the members are [n1, n2]");
+        CommandRun mistyped = run("member remove n22");
+        assertThat(mistyped.exitCode()).isEqualTo(1);
+        assertThat(mistyped.err()).contains("no such member", "node=n22, accepted: [n1, n2]");
 
         // This removes the only node that the file can reach, and then has to confirm the result.
         start(4, 1, 2);

@@ -6,6 +6,8 @@ import io.dsfm.ratis.proto.Member;
 import io.dsfm.ratis.raft.MemberList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,7 @@ public final class Members {
     /** Whether the node started with the configured members rather than the persisted ones. */
     private final boolean isOfConfiguration;
 
+    private final Set<String> seen = new ConcurrentSkipListSet<>();
     private final MemberList atStart;
     private volatile MemberList list;
     /** The ids in {@link #list}, which every tick asks for. */
@@ -54,6 +57,7 @@ public final class Members {
         this.ids = Ids.of(atStart);
         this.inForce = atStart.voterIds();
         this.next = inForce;
+        allKnown().forEach(member -> seen.add(member.node()));
     }
 
     /**
@@ -127,6 +131,7 @@ public final class Members {
      */
     void onList(MemberList named, List<String> votedBefore, List<String> voteNext) {
         ids = Ids.of(named);
+        seen.addAll(ids.all());
         list = named;
         inForce = votedBefore;
         next = voteNext;
@@ -198,6 +203,11 @@ public final class Members {
                         .build())
                 .findFirst()
                 .orElse(Leader.getDefaultInstance());
+    }
+
+    /** Returns the non-members that were members during this run, or that the configuration lists. */
+    public List<String> former() {
+        return seen.stream().filter(node -> !contains(node)).toList();
     }
 
     public boolean contains(String node) {

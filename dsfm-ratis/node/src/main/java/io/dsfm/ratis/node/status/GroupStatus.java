@@ -43,6 +43,7 @@ public record GroupStatus(
                         .setAway(changes.isUnavailable(member.node()))
                         .setHttpAddress(Objects.toString(member.httpAddress(), "")))
                 .forEach(status::addMembers);
+        status.addAllFormerMembers(members.former());
         changes.adding().map(learners::of).ifPresent(status::setAdding);
         for (MemberStatus.Builder member : status.getMembersBuilderList()) {
             if (log.isLeader() && !member.getVotes() && !member.getObserver()) {
