@@ -112,7 +112,7 @@ final class SchemaHistoryIT {
         stop(node);
 
         install("first", retyped);
-        assertThat(failure(start(FIRST), 2))
+        assertThat(failure(start(FIRST), 3))
                 .contains("the log is intact", "jar of version 1 has changed", "sint64 cents")
                 .doesNotContainIgnoringCase("diverge");
 
@@ -125,7 +125,7 @@ final class SchemaHistoryIT {
         stop(node);
 
         install("first", retyped);
-        assertThat(failure(start(FIRST), 2))
+        assertThat(failure(start(FIRST), 3))
                 .contains("the snapshot is intact", "jar has changed", "sint64 cents")
                 .doesNotContainIgnoringCase("damaged");
 

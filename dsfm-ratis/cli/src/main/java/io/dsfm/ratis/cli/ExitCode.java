@@ -13,8 +13,8 @@ public enum ExitCode {
     FAILED(1, "The operation failed or was refused"),
     /** The command line, the environment or the configuration is invalid. Nothing was done. */
     USAGE(2, "Invalid command line or configuration; nothing was done"),
-    /** Stored data is damaged, or its group was abandoned. The message says what to do. */
-    DAMAGED_DATA(3, "Stored data is damaged or was abandoned; see the message"),
+    /** Stored data is damaged or does not fit the jar, or its group was abandoned. The message says what to do. */
+    DAMAGED_DATA(3, "Stored data is damaged, was abandoned, or does not fit the jar"),
     /** No node or no leader answered in time. The message says if an input may have been executed. */
     UNREACHABLE(4, "No node or no leader answered in time"),
     /** Two variants diverged, or a variant diverged from the released results. */

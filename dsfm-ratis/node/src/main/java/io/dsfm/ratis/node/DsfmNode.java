@@ -176,7 +176,7 @@ public final class DsfmNode implements AutoCloseable {
                     new VersionArchive(directory.path(), builds, RaftStarter.newestSnapshot(config, directory.path()));
             String conflict = archive.checkJars(); // before anything in the directory changes
             if (conflict != null) {
-                throw new NodeStartException(NodeStartException.Kind.CONFIGURATION, conflict);
+                throw new NodeStartException(NodeStartException.Kind.DAMAGED, conflict);
             }
             StoredState stored = StoredState.load(full, directory.path(), isJoining, surroundings.network());
             parts = new NodeParts(lifecycle, stored, builds, archive, surroundings, removed, fatal);

@@ -9,7 +9,7 @@ public final class NodeStartException extends Exception {
     public enum Kind {
         /** The configuration refers to something that does not exist or is in use. */
         CONFIGURATION,
-        /** Stored data is damaged or missing, and there is no older copy to fall back on. */
+        /** Stored data is damaged, missing or unreadable for this jar, so a restart does not help. */
         DAMAGED,
         /** Any other failure. */
         FAILED

@@ -94,7 +94,7 @@ final class RaftStarter {
                     Kind.FAILED, "no instance could restore the stored state: " + lost.getMessage(), e);
         }
         if (find(e, RefusedSnapshotException.class) != null) {
-            return new NodeStartException(Kind.CONFIGURATION, describe(e), e);
+            return new NodeStartException(Kind.DAMAGED, describe(e), e);
         }
         List<String> damaged = List.of();
         try {

@@ -189,8 +189,7 @@ final class RestoringNodeTest {
 
         assertThatThrownBy(node::awaitRestored)
                 .isInstanceOfSatisfying(
-                        NodeStartException.class,
-                        e -> assertThat(e.kind()).isEqualTo(NodeStartException.Kind.CONFIGURATION))
+                        NodeStartException.class, e -> assertThat(e.kind()).isEqualTo(NodeStartException.Kind.DAMAGED))
                 .hasMessageContainingAll("cannot restore the snapshot", "is intact", "injected", "jar")
                 .hasMessageNotContaining("damaged");
 
