@@ -14,7 +14,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-record WorkDirectory(Path directory, boolean temporary) {
+final class WorkDirectory {
+
+    private final Path directory;
+    private final boolean temporary;
+
+    private WorkDirectory(Path directory, boolean temporary) {
+        this.directory = directory;
+        this.temporary = temporary;
+    }
 
     /**
      * Creates the directory.
@@ -31,6 +39,10 @@ record WorkDirectory(Path directory, boolean temporary) {
                     "invalid value: --keep=" + keep + ", accepted: a new or empty directory");
         }
         return new WorkDirectory(Directories.create(keep), false);
+    }
+
+    Path directory() {
+        return directory;
     }
 
     /** Deletes the directory if it is temporary. */

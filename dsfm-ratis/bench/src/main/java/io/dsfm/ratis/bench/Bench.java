@@ -35,25 +35,15 @@ import java.util.stream.IntStream;
  * <p>Failure: {@link BenchException} if a side does not start or returns a wrong result. Failed requests are only
  * counted.
  */
-public final class Bench {
+public record Bench(BenchOptions options, Consumer<String> progress, List<Side> sides) {
 
     /** The fraction of the warm-up that runs with a full window; the rest runs with one request in flight. */
     private static final double FULL_WINDOW = 0.7;
-
-    private final BenchOptions options;
-    private final Consumer<String> progress;
-    private final List<Side> sides;
 
     private record Side(SystemUnderTest system, Workload workload, ResultCheck check, LeaderMemory memory) {
         Measurement run(Load load, Duration time) throws InterruptedException {
             return workload.measure(load, time, check, LoadClock.SYSTEM);
         }
-    }
-
-    private Bench(BenchOptions options, Consumer<String> progress, List<Side> sides) {
-        this.options = options;
-        this.progress = progress;
-        this.sides = sides;
     }
 
     /**

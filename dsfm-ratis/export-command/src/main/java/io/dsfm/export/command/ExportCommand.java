@@ -84,7 +84,6 @@ final class ExportCommand extends SubscriberCommand {
     @Option(
             names = "--http",
             paramLabel = "HOST:PORT",
-            converter = AddressConverter.class,
             description = "Serve /metrics, /livez and /readyz at this address.")
     private @Nullable HostPort http;
 
@@ -231,17 +230,6 @@ final class ExportCommand extends SubscriberCommand {
                 throw new TypeConversionException("found '" + value + "'; accepted: a sequence from 1, or 'first'");
             }
             return value.equals("first") ? StreamOptions.OLDEST : Long.parseLong(value);
-        }
-    }
-
-    private static final class AddressConverter implements ITypeConverter<HostPort> {
-        @Override
-        public HostPort convert(String value) {
-            try {
-                return HostPort.parse(value.strip());
-            } catch (IllegalArgumentException e) {
-                throw new TypeConversionException(e.getMessage());
-            }
         }
     }
 }

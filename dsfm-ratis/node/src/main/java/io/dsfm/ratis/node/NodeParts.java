@@ -262,11 +262,6 @@ final class NodeParts {
         return new Execution(instances, feed, release, alarm, stream, leadLimit, flushes, isCommitted);
     }
 
-    /** Returns the ids of the group's other members. */
-    List<String> otherMembers() {
-        return members.others(config.node());
-    }
-
     private KeyLimits keyLimits() {
         Idempotency keys = config.sessions().idempotency();
         return new KeyLimits(keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes());

@@ -169,7 +169,7 @@ final class NodePorts {
     private static LogCompatibility compatibility(NodeParts parts) {
         return new LogCompatibility(
                 parts.join::excludesLegacyNodes,
-                parts::otherMembers,
+                () -> parts.members.others(parts.config.node()),
                 parts.surroundings.network()::isIntroduced,
                 () -> parts.execution.mostAdvanced().progress().hasOwners(),
                 // A node that has a snapshot never applies the first entry.

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.node.coordination.FallbackProtocol;
+import io.dsfm.ratis.node.coordination.FallbackMessages;
 import io.dsfm.ratis.node.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.coordination.Ticker;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
@@ -134,7 +134,7 @@ final class PeerEvents implements PeerListener {
         if (PoisonProtocol.isRequest(body)) {
             return peers.poison.onRequest(from, body);
         }
-        return FallbackProtocol.isRequest(body)
+        return FallbackMessages.isRequest(body)
                 ? peers.fallbacks.onRequest(from, body)
                 : peers.snapshotPolls.onRequest(from, body);
     }

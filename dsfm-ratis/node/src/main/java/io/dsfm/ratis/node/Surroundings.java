@@ -2,8 +2,8 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.config.MembersDigest;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.node.membership.MembersDigest;
 import io.dsfm.ratis.node.membership.MembershipPublisher;
 import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.PeerNetwork;

@@ -12,21 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Validates commands against the state, in the order of the specification. Never changes the state. */
-final class Checks {
-
-    private final CommandDecoder command;
-    private final Map<Integer, Book> books;
-    private final Orders orders;
-    private final Matcher matcher;
-    private final int maxRestingOrders;
-
-    Checks(CommandDecoder command, Map<Integer, Book> books, Orders orders, Matcher matcher, int maxRestingOrders) {
-        this.command = command;
-        this.books = books;
-        this.orders = orders;
-        this.matcher = matcher;
-        this.maxRestingOrders = maxRestingOrders;
-    }
+record Checks(CommandDecoder command, Map<Integer, Book> books, Orders orders, Matcher matcher, int maxRestingOrders) {
 
     RejectCode addSymbol() {
         if (books.containsKey(command.symbolId())) {

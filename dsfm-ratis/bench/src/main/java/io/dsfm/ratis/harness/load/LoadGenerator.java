@@ -13,8 +13,11 @@ import org.HdrHistogram.Histogram;
  * Applies a closed-loop or open-loop load for a fixed time, and measures latency and throughput.
  *
  * <p>Threading: the calling thread sends, except in {@link #pingPong}; requests complete on any thread.
+ *
+ * @param timeout how long to wait for room in the window, and for the last results of a run
+ * @param maxFailures a run stops after this many failed requests
  */
-public final class LoadGenerator {
+public record LoadGenerator(Sender sender, Duration timeout, long maxFailures, LoadClock clock) {
 
     /** An open loop stops once it is this far behind its schedule. */
     private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -23,24 +26,6 @@ public final class LoadGenerator {
     private static final long FAILURE_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final int SIGNIFICANT_DIGITS = 3;
-
-    private final Sender sender;
-    private final Duration timeout;
-    private final long maxFailures;
-    private final LoadClock clock;
-
-    /**
-     * Creates a generator.
-     *
-     * @param timeout how long to wait for room in the window, and for the last results of a run
-     * @param maxFailures a run stops after this many failed requests
-     */
-    public LoadGenerator(Sender sender, Duration timeout, long maxFailures, LoadClock clock) {
-        this.sender = sender;
-        this.timeout = timeout;
-        this.maxFailures = maxFailures;
-        this.clock = clock;
-    }
 
     /** Keeps {@code window} requests in flight. */
     public Measurement closedLoop(int window, Duration time) throws InterruptedException {

@@ -2,8 +2,8 @@ package io.dsfm.ratis.node.coordination;
 
 import io.dsfm.ratis.core.CatchUpTracker;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.node.coordination.ProgressMessage.CatchUpProbe;
 import io.dsfm.ratis.node.coordination.ProgressMessage.LeaderReport;
+import io.dsfm.ratis.node.coordination.ProgressMessage.LogPoll;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.RaftStatus;
@@ -149,7 +149,7 @@ public final class CatchUpProtocol {
             }
         }
         if (leader != null && !leader.equals(sender.self())) {
-            sender.send(leader, new CatchUpProbe(id, sender.header()));
+            sender.send(leader, new LogPoll(id, EntryId.NONE, sender.header()));
         }
     }
 }

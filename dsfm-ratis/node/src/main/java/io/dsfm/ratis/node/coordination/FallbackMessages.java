@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * reply    per question, the byte of its verdict
  * </pre>
  */
-final class FallbackMessages {
+public final class FallbackMessages {
 
     /** Follows the kinds of {@link SnapshotMessages}. */
     private static final byte KIND = 3;
@@ -30,7 +30,7 @@ final class FallbackMessages {
 
     private FallbackMessages() {}
 
-    static boolean isRequest(byte[] body) {
+    public static boolean isRequest(byte[] body) {
         return body.length > 0 && body[0] == KIND;
     }
 

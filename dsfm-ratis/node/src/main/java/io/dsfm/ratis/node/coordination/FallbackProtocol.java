@@ -20,24 +20,11 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Threading: any thread; non-blocking.
  */
-public final class FallbackProtocol implements FallbackPeers {
+public record FallbackProtocol(String self, Members members, PeerNetwork network, RaftStatus log, Execution execution)
+        implements FallbackPeers {
 
     /** How many of a request's last questions are looked up in the stored results. Checkpoints cover earlier ones. */
     private static final int LOOKUPS_MAX = 16;
-
-    private final String self;
-    private final Members members;
-    private final PeerNetwork network;
-    private final RaftStatus log;
-    private final Execution execution;
-
-    public FallbackProtocol(String self, Members members, PeerNetwork network, RaftStatus log, Execution execution) {
-        this.self = self;
-        this.members = members;
-        this.network = network;
-        this.log = log;
-        this.execution = execution;
-    }
 
     @Override
     public FallbackPoll.Group group() {
@@ -54,10 +41,6 @@ public final class FallbackProtocol implements FallbackPeers {
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(reply ->
                         FallbackMessages.decodeReply(reply, request.questions().size()));
-    }
-
-    public static boolean isRequest(byte[] body) {
-        return FallbackMessages.isRequest(body);
     }
 
     /** Handles another node's request. */

@@ -18,31 +18,16 @@ import java.util.function.Predicate;
  * Sends and answers the join polls of {@link JoinCoordinator}, which also spread the group id.
  *
  * <p>Threading: messages on any thread; {@link #tick} on the tick thread.
+ *
+ * @param hasNeverVoted whether a node has certainly never voted in this group. Called only on the leader
  */
-public final class JoinProtocol {
-
-    private final ProgressSender sender;
-    private final JoinCoordinator join;
-    private final RecoveryState recovery;
-    private final Members members;
-    private final RaftStatus log;
-    /** Whether a node has certainly never voted in this group. Called only on the leader. */
-    private final Predicate<String> hasNeverVoted;
-
-    public JoinProtocol(
-            ProgressSender sender,
-            JoinCoordinator join,
-            RecoveryState recovery,
-            Members members,
-            RaftStatus log,
-            Predicate<String> hasNeverVoted) {
-        this.sender = sender;
-        this.join = join;
-        this.recovery = recovery;
-        this.members = members;
-        this.log = log;
-        this.hasNeverVoted = hasNeverVoted;
-    }
+public record JoinProtocol(
+        ProgressSender sender,
+        JoinCoordinator join,
+        RecoveryState recovery,
+        Members members,
+        RaftStatus log,
+        Predicate<String> hasNeverVoted) {
 
     /** Polls on every tick until this node participates, and then on slow ticks until it knows the group id. */
     public void tick(boolean isSlowTick) {

@@ -71,7 +71,7 @@ sealed interface ProgressMessage {
         }
     }
 
-    /** Asks for a {@link LogReport}, and the leader also for a {@link LeaderReport}. */
+    /** Asks for a {@link LogReport}. The leader also sends a {@link LeaderReport}, or {@link Removed} instead. */
     record LogPoll(long pollId, EntryId last, Header header) implements ProgressMessage {
         @Override
         public byte[] encode() {
@@ -88,22 +88,6 @@ sealed interface ProgressMessage {
         @Override
         public byte[] encode() {
             return MembershipVersion.appendTo(header.encode(LOG, last, pollId), version);
-        }
-    }
-
-    /** Asks the leader for its last entry. It arrives as a {@link LogPoll}, which leaders of every version answer. */
-    record CatchUpProbe(long probeId, Header header) implements ProgressMessage {
-        @Override
-        public byte[] encode() {
-            return header.encode(POLL, EntryId.NONE, probeId);
-        }
-    }
-
-    /** Asks whether the sender is still a member. It also arrives as a {@link LogPoll}. */
-    record RemovalProbe(Header header) implements ProgressMessage {
-        @Override
-        public byte[] encode() {
-            return header.encode(POLL, EntryId.NONE, NO_POLL);
         }
     }
 

@@ -15,19 +15,7 @@ import io.dsfm.ratis.raft.RaftStatus;
  *
  * <p>Threading: messages on any thread; {@link #tick} on the tick thread.
  */
-public final class RecoveryProtocol {
-
-    private final ProgressSender sender;
-    private final Members members;
-    private final RaftStatus log;
-    private final RecoveryState recovery;
-
-    public RecoveryProtocol(ProgressSender sender, Members members, RaftStatus log, RecoveryState recovery) {
-        this.sender = sender;
-        this.members = members;
-        this.log = log;
-        this.recovery = recovery;
-    }
+public record RecoveryProtocol(ProgressSender sender, Members members, RaftStatus log, RecoveryState recovery) {
 
     public void tick(boolean isLeaderOverdue) {
         if (!recovery.isRecovering() && !isLeaderOverdue) {

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.coordination;
 
-import io.dsfm.ratis.node.coordination.ProgressMessage.RemovalProbe;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.node.coordination.ProgressMessage.LogPoll;
 import io.dsfm.ratis.node.coordination.ProgressMessage.Removed;
 import io.dsfm.ratis.node.election.DivisionMonitor;
 import io.dsfm.ratis.node.membership.Members;
@@ -41,7 +42,8 @@ public final class RemovalProtocol {
 
     public void probeIfLeaderSilent(int tick) {
         if (!sender.isLeader() && tick - heardTick > Ticker.LEADERLESS_TICKS) {
-            sender.others().forEach(node -> sender.send(node, new RemovalProbe(sender.header())));
+            LogPoll poll = new LogPoll(ProgressMessage.NO_POLL, EntryId.NONE, sender.header());
+            sender.others().forEach(node -> sender.send(node, poll));
         }
     }
 

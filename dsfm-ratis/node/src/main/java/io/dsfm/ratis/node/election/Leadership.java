@@ -25,40 +25,23 @@ import org.jspecify.annotations.Nullable;
  * Decides whether this node accepts requests, explains refusals to clients, and transfers leadership.
  *
  * <p>Threading: any thread. Only a transfer blocks, as described in {@link io.dsfm.ratis.raft.ElectionControl}.
+ *
+ * @param leaderId the leader, unless it has been silent for long
  */
-public final class Leadership {
+public record Leadership(
+        Raft log,
+        Members members,
+        Execution execution,
+        ReleaseRules rules,
+        FollowerTracker followers,
+        Supplier<@Nullable String> leaderId,
+        NodeLifecycle lifecycle) {
 
     private static final long TRANSFER_TIMEOUT_MILLIS = 3_000;
     /** A transfer waits briefly for a target that is busy with a snapshot, since a small snapshot ends in moments. */
     private static final int BUSY_CHECKS = 25;
 
     private static final long BUSY_CHECK_MILLIS = 20;
-
-    private final Raft log;
-    private final Members members;
-    private final Execution execution;
-    private final ReleaseRules rules;
-    private final FollowerTracker followers;
-    private final NodeLifecycle lifecycle;
-    /** The leader, unless it has been silent for long. */
-    private final Supplier<@Nullable String> leaderId;
-
-    public Leadership(
-            Raft log,
-            Members members,
-            Execution execution,
-            ReleaseRules rules,
-            FollowerTracker followers,
-            Supplier<@Nullable String> leaderId,
-            NodeLifecycle lifecycle) {
-        this.leaderId = leaderId;
-        this.lifecycle = lifecycle;
-        this.log = log;
-        this.members = members;
-        this.execution = execution;
-        this.rules = rules;
-        this.followers = followers;
-    }
 
     /** Whether this node is the leader and can produce results, possibly after a short wait. */
     public boolean acceptsRequests() {

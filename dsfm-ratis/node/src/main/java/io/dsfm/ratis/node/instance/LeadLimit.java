@@ -10,36 +10,15 @@ import java.util.function.LongSupplier;
  * catches up later.
  *
  * <p>Threading: any thread.
+ *
+ * @param instances the node's instances
+ * @param outcomesMax how many outcomes one instance may be ahead of another
+ * @param needed the number of trusted instances that a result requires
+ * @param decided supplies the position of the last result
+ * @param leaveBehind quarantines an instance that is not worth waiting for
  */
-public final class LeadLimit {
-
-    private final List<Instance> instances;
-    private final int outcomesMax;
-    private final int needed;
-    private final LongSupplier decided;
-    private final Consumer<Instance> leaveBehind;
-
-    /**
-     * Creates the limit.
-     *
-     * @param instances the node's instances
-     * @param outcomesMax how many outcomes one instance may be ahead of another
-     * @param needed the number of trusted instances that a result requires
-     * @param decided supplies the position of the last result
-     * @param leaveBehind quarantines an instance that is not worth waiting for
-     */
-    public LeadLimit(
-            List<Instance> instances,
-            int outcomesMax,
-            int needed,
-            LongSupplier decided,
-            Consumer<Instance> leaveBehind) {
-        this.instances = instances;
-        this.outcomesMax = outcomesMax;
-        this.needed = needed;
-        this.decided = decided;
-        this.leaveBehind = leaveBehind;
-    }
+public record LeadLimit(
+        List<Instance> instances, int outcomesMax, int needed, LongSupplier decided, Consumer<Instance> leaveBehind) {
 
     /** Whether the instance at {@code position} must wait for a slower one. */
     boolean mustWait(int ordinal, long position) {

@@ -23,42 +23,21 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: {@link #ask} runs in the release duty cycle, so no result is released concurrently. Answers arrive on
  * the instances' threads and are passed back to the duty cycle.
+ *
+ * @param feed reports pending rollbacks
+ * @param readIndex the last index that is committed or has a released result
+ * @param offeredPosition an instance's last offered outcome; negative if the instance is not trusted
+ * @param held holds answers until they are releasable
+ * @param releaseCycle runs tasks in the release duty cycle
  */
-final class Queries {
-
-    private final List<Instance> instances;
-    private final EntryFeed feed;
-    private final LongSupplier readIndex;
-    private final ToLongFunction<Instance> offeredPosition;
-    private final PendingQueries held;
-    private final QueryBans bans;
-    private final Executor releaseCycle;
-
-    /**
-     * Creates the query runner.
-     *
-     * @param feed reports pending rollbacks
-     * @param readIndex the last index that is committed or has a released result
-     * @param offeredPosition an instance's last offered outcome; negative if the instance is not trusted
-     * @param held holds answers until they are releasable
-     * @param releaseCycle runs tasks in the release duty cycle
-     */
-    Queries(
-            List<Instance> instances,
-            EntryFeed feed,
-            LongSupplier readIndex,
-            ToLongFunction<Instance> offeredPosition,
-            PendingQueries held,
-            QueryBans bans,
-            Executor releaseCycle) {
-        this.instances = instances;
-        this.feed = feed;
-        this.readIndex = readIndex;
-        this.offeredPosition = offeredPosition;
-        this.held = held;
-        this.bans = bans;
-        this.releaseCycle = releaseCycle;
-    }
+record Queries(
+        List<Instance> instances,
+        EntryFeed feed,
+        LongSupplier readIndex,
+        ToLongFunction<Instance> offeredPosition,
+        PendingQueries held,
+        QueryBans bans,
+        Executor releaseCycle) {
 
     /** Queries the most advanced trusted instance and completes {@code reply} with its answer. */
     void ask(byte[] query, CompletableFuture<byte[]> reply) {

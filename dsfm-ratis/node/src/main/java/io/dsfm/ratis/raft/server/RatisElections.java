@@ -23,15 +23,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferExce
 import org.apache.ratis.util.ProtoUtils;
 
 /** Controls the elections of a Ratis division. */
-public final class RatisElections implements ElectionControl {
-
-    private final RatisReplica log;
-    private final PeerNetwork network;
-
-    RatisElections(RatisReplica log, PeerNetwork network) {
-        this.log = log;
-        this.network = network;
-    }
+public record RatisElections(RatisReplica log, PeerNetwork network) implements ElectionControl {
 
     @Override
     public void setEnabled(boolean isEnabled) {

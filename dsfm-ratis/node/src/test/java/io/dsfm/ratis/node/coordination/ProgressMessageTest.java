@@ -55,11 +55,11 @@ class ProgressMessageTest {
                                 + "050000000000000006000000000000000701000000000000000a000000000000000b000000000000"
                                 + "000c"),
                 arguments(
-                        new ProgressMessage.CatchUpProbe(7, HEADER),
+                        new ProgressMessage.LogPoll(7, EntryId.NONE, HEADER),
                         "03000000000000000100000000000000000000000000000000000000000000000400000000000000"
                                 + "050000000000000006000000000000000701"),
                 arguments(
-                        new ProgressMessage.RemovalProbe(HEADER),
+                        new ProgressMessage.LogPoll(0, EntryId.NONE, HEADER),
                         "03000000000000000100000000000000000000000000000000000000000000000400000000000000"
                                 + "050000000000000006000000000000000001"),
                 arguments(
@@ -108,7 +108,7 @@ class ProgressMessageTest {
     @MethodSource("messages")
     void keepsTheBytesOfEarlierBuilds(ProgressMessage message, String hex) {
         assertThat(HexFormat.of().formatHex(message.encode())).isEqualTo(hex);
-        assertThat(ProgressMessage.decode(HexFormat.of().parseHex(hex))).isEqualTo(asReceived(message));
+        assertThat(ProgressMessage.decode(HexFormat.of().parseHex(hex))).isEqualTo(message);
     }
 
     @Test
@@ -118,14 +118,5 @@ class ProgressMessageTest {
         for (byte[] body : new byte[][] {{}, {1}, {6}, {55}, unknownCode, joinIdInWrongMessage}) {
             assertThatIllegalArgumentException().isThrownBy(() -> ProgressMessage.decode(body));
         }
-    }
-
-    private static ProgressMessage asReceived(ProgressMessage sent) {
-        if (sent instanceof ProgressMessage.CatchUpProbe probe) {
-            return new ProgressMessage.LogPoll(probe.probeId(), EntryId.NONE, HEADER);
-        }
-        return sent instanceof ProgressMessage.RemovalProbe
-                ? new ProgressMessage.LogPoll(0, EntryId.NONE, HEADER)
-                : sent;
     }
 }

@@ -1,7 +1,8 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.node.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import java.util.List;
 import org.junit.jupiter.api.Test;

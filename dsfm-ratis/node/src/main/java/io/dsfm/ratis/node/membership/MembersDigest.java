@@ -1,7 +1,8 @@
-package io.dsfm.ratis.config;
+package io.dsfm.ratis.node.membership;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dsfm.ratis.config.NodeConfig;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
