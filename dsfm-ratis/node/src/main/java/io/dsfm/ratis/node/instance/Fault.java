@@ -21,7 +21,7 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
     private static final Pattern METHOD = Pattern.compile("\\bmethod=([\\w.$]{1,100})");
     private static final Pattern NOT_APPLICATION = Pattern.compile(
             "(java|jdk|sun|com\\.google\\.protobuf"
-                    + "|io\\.dsfm\\.(service|shaded|ratis\\.(core|host|jar|thread|version|node\\.(instance|release|remote))))\\.");
+                    + "|io\\.dsfm\\.(service|shaded|ratis\\.(core|host|jar|thread|version|node\\.[a-z]+)))\\.");
 
     /** What went wrong. */
     public enum Kind {
