@@ -12,7 +12,9 @@ import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.peer.socket.PeerSockets;
 import io.dsfm.ratis.wire.SocketTransport;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -133,9 +135,16 @@ final class PeerTlsTest {
         first.await("gone n2"); // nothing listens there
     }
 
-    /** Nothing leaves any more, the last word of TLS neither: it is not waited for, as nothing else is. */
+    /** A stalled peer never reads the close_notify, and Netty's default is to wait 3 s for that. */
     @Test
-    void aLinkToANodeThatStandsStillIsGivenUpInTime() throws Exception {
+    void closingALinkBarelyWaitsForCloseNotify() throws Exception {
+        SslHandler handler = tls(known, "n1").connecting(ByteBufAllocator.DEFAULT);
+
+        assertThat(handler.getCloseNotifyFlushTimeoutMillis()).isBetween(1L, 100L);
+    }
+
+    @Test
+    void aLinkToANodeThatStandsStillIsGivenUp() throws Exception {
         try (ServerSocket standing =
                 context(known, "n2").getServerSocketFactory().createServerSocket(ports.get(1), 50, LOOPBACK)) {
             PeerSockets n1 = start("n1", tls(known, "n1"), first);
@@ -147,14 +156,11 @@ final class PeerTlsTest {
                 for (int i = 0; i < 16; i++) {
                     n1.tell("n2", PeerMessage.PROGRESS, new byte[1 << 20]); // more than sockets hold
                 }
-                long askedNanos = System.nanoTime();
                 CompletableFuture<byte[]> answer = n1.ask("n2", PeerMessage.REQUEST_VOTE, new byte[0]);
 
                 first.await("down n2");
 
                 assertThat(answer).isCompletedExceptionally();
-                // to wait for the last word would take 3 s more
-                assertThat(Duration.ofNanos(System.nanoTime() - askedNanos)).isLessThan(ANSWER.plusMillis(2_500));
             }
         }
     }
