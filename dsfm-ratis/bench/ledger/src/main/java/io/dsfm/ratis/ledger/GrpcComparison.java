@@ -1,5 +1,6 @@
 package io.dsfm.ratis.ledger;
 
+import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.config.ConfigException;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.ledger;
 
-import io.dsfm.ratis.ledger.proto.OpenRequest;
-import io.dsfm.ratis.ledger.proto.TransferRequest;
+import io.dsfm.bench.ledger.proto.OpenRequest;
+import io.dsfm.bench.ledger.proto.TransferRequest;
 import io.dsfm.service.wire.Envelope;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.ledger;
 
+import io.dsfm.bench.ledger.TableLedger;
 import static io.dsfm.ratis.ledger.Balances.ABSENT;
 
 import io.dsfm.statemachine.Digest64;
