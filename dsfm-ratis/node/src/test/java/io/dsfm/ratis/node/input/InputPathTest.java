@@ -487,7 +487,7 @@ final class InputPathTest implements LogWriter {
         };
         return new InputPath(
                 limits,
-                new LeaderInputs(Settings.INITIAL, keyLimits, view, () -> logTime, () -> nanos),
+                new LeaderInputs(Settings.INITIAL, () -> keyLimits, view, () -> logTime, () -> nanos),
                 this,
                 view,
                 () -> nanos,
