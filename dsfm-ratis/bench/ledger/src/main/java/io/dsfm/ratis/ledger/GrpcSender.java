@@ -1,8 +1,8 @@
 package io.dsfm.ratis.ledger;
 
+import io.dsfm.bench.ledger.proto.Done;
+import io.dsfm.bench.ledger.proto.TransferRequest;
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.ledger.proto.Done;
-import io.dsfm.ratis.ledger.proto.TransferRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.InsecureChannelCredentials;

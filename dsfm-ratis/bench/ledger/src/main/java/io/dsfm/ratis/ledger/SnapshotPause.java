@@ -1,5 +1,6 @@
 package io.dsfm.ratis.ledger;
 
+import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.service.Services;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;

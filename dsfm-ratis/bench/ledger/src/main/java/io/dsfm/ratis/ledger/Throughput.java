@@ -1,5 +1,6 @@
 package io.dsfm.ratis.ledger;
 
+import io.dsfm.bench.ledger.TableLedger;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,11 @@
-package io.dsfm.ratis.ledger;
+package io.dsfm.bench.ledger;
 
-import io.dsfm.ratis.ledger.proto.Account;
-import io.dsfm.ratis.ledger.proto.Done;
-import io.dsfm.ratis.ledger.proto.LedgerProto;
-import io.dsfm.ratis.ledger.proto.OpenRequest;
-import io.dsfm.ratis.ledger.proto.TransferRequest;
-import io.dsfm.ratis.ledger.proto.Transferred;
+import io.dsfm.bench.ledger.proto.Account;
+import io.dsfm.bench.ledger.proto.Done;
+import io.dsfm.bench.ledger.proto.LedgerProto;
+import io.dsfm.bench.ledger.proto.OpenRequest;
+import io.dsfm.bench.ledger.proto.TransferRequest;
+import io.dsfm.bench.ledger.proto.Transferred;
 import io.dsfm.service.Code;
 import io.dsfm.service.Context;
 import io.dsfm.service.Keys;
@@ -18,7 +18,8 @@ import io.dsfm.service.Table;
 @Service(application = TableLedger.APPLICATION, proto = LedgerProto.class, version = 1)
 public final class TableLedger {
 
-    static final String APPLICATION = "table-ledger";
+    /** The application's name. */
+    public static final String APPLICATION = "table-ledger";
 
     private final Table<Long, Account> accounts;
 
