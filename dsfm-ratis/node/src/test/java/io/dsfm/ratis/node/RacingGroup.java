@@ -351,7 +351,7 @@ final class RacingGroup implements AutoCloseable {
         String best = nodes.keySet().stream()
                 .max(Comparator.comparing((String node) -> !parts(node).log.isLeader())
                         .thenComparing(node -> parts(node).log.lastEntry())
-                        .thenComparing(node -> parts(node).log.term()))
+                        .thenComparingLong(node -> parts(node).log.term()))
                 .orElseThrow();
         await(parts(best).peers::isFitToLead);
         becomeCandidate(best, true);
