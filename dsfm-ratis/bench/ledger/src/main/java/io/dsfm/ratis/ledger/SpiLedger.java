@@ -1,8 +1,8 @@
 package io.dsfm.ratis.ledger;
 
-import io.dsfm.bench.ledger.TableLedger;
 import static io.dsfm.ratis.ledger.Balances.ABSENT;
 
+import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;

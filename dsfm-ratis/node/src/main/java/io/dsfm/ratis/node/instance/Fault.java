@@ -19,9 +19,8 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
 
     private static final int FRAMES_MAX = 24;
     private static final Pattern METHOD = Pattern.compile("\\bmethod=([\\w.$]{1,100})");
-    private static final Pattern NOT_APPLICATION = Pattern.compile(
-            "(java|jdk|sun|com\\.google\\.protobuf"
-                    + "|io\\.dsfm\\.(service|shaded|ratis\\.(core|host|jar|thread|version|node\\.[a-z]+)))\\.");
+    private static final Pattern NOT_APPLICATION = Pattern.compile("(java|jdk|sun|com\\.google\\.protobuf"
+            + "|io\\.dsfm\\.(service|shaded|ratis\\.(core|host|jar|thread|version|node\\.[a-z]+)))\\.");
 
     /** What went wrong. */
     public enum Kind {
