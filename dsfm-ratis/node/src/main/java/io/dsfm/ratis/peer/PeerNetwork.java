@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
@@ -100,6 +101,11 @@ public interface PeerNetwork extends AutoCloseable {
     /** Runs {@code replies}, which completes replies to the node, and sends them in one write if possible. */
     default void replyTogether(String node, Runnable replies) {
         replies.run();
+    }
+
+    /** The thread that reads the node's requests and writes the replies, if it accepts tasks. They must not block. */
+    default Optional<Executor> replyLoop(String node) {
+        return Optional.empty();
     }
 
     /** The thread that writes to the link to the node, if it accepts tasks. They must not block. */

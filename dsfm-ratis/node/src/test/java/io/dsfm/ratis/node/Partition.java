@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
@@ -294,6 +295,11 @@ final class Partition {
             @Override
             public void replyTogether(String node, Runnable replies) {
                 network.replyTogether(node, replies);
+            }
+
+            @Override
+            public Optional<Executor> replyLoop(String node) {
+                return network.replyLoop(node);
             }
 
             @Override

@@ -10,9 +10,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -217,6 +219,11 @@ public final class MemoryNetwork implements PeerNetwork {
 
     private PeerReceiver receiver() {
         return Objects.requireNonNull(receiver);
+    }
+
+    @Override
+    public Optional<Executor> replyLoop(String node) {
+        return Optional.of(arrivals);
     }
 
     @Override

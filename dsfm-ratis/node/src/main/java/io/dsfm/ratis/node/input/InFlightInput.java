@@ -23,7 +23,7 @@ final class InFlightInput {
         return isClear;
     }
 
-    /** The append has finished. {@code index} is the committed entry's, or 0 if the append may have failed. */
+    /** Sets the index of the input's entry, or 0 if the append may have failed. */
     void end(long index) {
         this.index = index;
     }

@@ -293,12 +293,15 @@ public final class InputPath {
         long before = execution.lastIndex();
         long startNanos = nanoClock.getAsLong();
         CompletableFuture<LogWriter.Appended> result = log.append(entry, isUrgent);
-        result.thenAccept(appended -> onAppended(entry, own, senders, appended));
         execution.onAppendEnded();
         long index = execution.lastIndex();
-        if (index > before) {
+        boolean isLogged = index > before;
+        if (isLogged) {
             pipeline.add(new EntryId(log.term(), index), startNanos);
+            leaderInputs.onLogged(own, index);
         }
+        // Registered last, because a failure undoes onLogged.
+        result.thenAccept(appended -> onAppended(entry, own, senders, appended, isLogged));
         return result;
     }
 
@@ -323,12 +326,13 @@ public final class InputPath {
     }
 
     /** Called by any thread. */
-    private void onAppended(byte[] entry, List<Input> own, @Nullable Senders senders, LogWriter.Appended appended) {
+    private void onAppended(
+            byte[] entry, List<Input> own, @Nullable Senders senders, LogWriter.Appended appended, boolean isLogged) {
         inFlightBytes.addAndGet(-entry.length);
         if (appended.fate() == LogWriter.Fate.REFUSED && senders != null) {
             senders.refuse(entry, own.size(), refusals.get());
         }
-        boolean mayBeDueAgain = leaderInputs.onAppended(own, appended.index());
+        boolean mayBeDueAgain = leaderInputs.onAppended(own, appended.index(), isLogged);
         inFlight.decrementAndGet();
         if (mayBeDueAgain || appended.fate() != LogWriter.Fate.COMMITTED || mayAppend()) {
             duty.signal();

@@ -90,13 +90,24 @@ public final class LeaderInputs {
         }
     }
 
+    /** The entry is in this node's log. The next timers wait for its execution, but not for Ratis to report its commit. */
+    void onLogged(List<Input> own, long index) {
+        for (int i = 0; i < own.size(); i++) {
+            if (own.get(i) instanceof Input.FireTimers) {
+                timers.onAppended(index);
+            }
+        }
+    }
+
     /** The append has finished; see {@link InFlightInput#end}. Returns whether one of the inputs may be due again. */
-    boolean onAppended(List<Input> own, long index) {
+    boolean onAppended(List<Input> own, long index, boolean isLogged) {
         boolean mayBeDueAgain = false;
         for (int i = 0; i < own.size(); i++) {
             Input input = own.get(i);
             if (input instanceof Input.FireTimers) {
-                timers.onAppended(index);
+                if (index == 0 || !isLogged) {
+                    timers.onAppended(index);
+                }
                 mayBeDueAgain = true;
             } else if (input instanceof Input.ChangeSettings) {
                 settingsChange.end(index);

@@ -39,7 +39,7 @@ final class TimerTrigger {
         }
     }
 
-    /** The append has finished; see {@link InFlightInput#end}. */
+    /** See {@link InFlightInput#end}. */
     void onAppended(long index) {
         inFlight.end(index);
     }

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -294,6 +295,12 @@ public final class PeerSockets implements PeerNetwork {
         } else {
             back.replyTogether(replies);
         }
+    }
+
+    @Override
+    public Optional<Executor> replyLoop(String node) {
+        return Optional.ofNullable(connected.get(node))
+                .map(back -> back.channel().eventLoop());
     }
 
     @Override

@@ -30,9 +30,14 @@ final class EarlyCommit {
         long matchIndex();
     }
 
+    /** See {@link PeerListener#onDurable}. */
+    interface Listener {
+        void onDurable(long term, long index);
+    }
+
     private final RaftServer.Division division;
     private final Function<String, @Nullable Follower> followers;
-    private final PeerListener listener;
+    private final Listener listener;
     private final Executor executor;
     /** The highest index reported so far. A committed entry is never truncated, so this holds across terms. */
     private final AtomicLong reportedIndex = new AtomicLong(CommitRule.NONE);
@@ -46,7 +51,7 @@ final class EarlyCommit {
     EarlyCommit(
             RaftServer.Division division,
             Function<String, @Nullable Follower> followers,
-            PeerListener listener,
+            Listener listener,
             Executor executor) {
         this.division = division;
         this.followers = followers;

@@ -86,6 +86,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     private final RequestAdapter adapter;
     private final Map<String, PipelinedLogAppender> appenders = new ConcurrentHashMap<>();
     private final ReadQuorum reads = new ReadQuorum(appenders::get);
+    private final CommitPacer commits = new CommitPacer();
     private final VoteTally tally = new VoteTally();
     /** Null until this node has had a follower. */
     private volatile @Nullable EarlyCommit earlyCommit;
@@ -114,6 +115,8 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
             if (division.getInfo().isListener()) {
                 RatisState.stopTimer(division);
             }
+            RatisState.setExecutor(division, adapter.executor());
+            RatisState.wrapAfterFlush(division.getRaftLog(), report -> () -> onFlushed(report));
         }
         network.start(adapter);
     }
@@ -154,7 +157,15 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     void register(PipelinedLogAppender appender) {
         String node = appender.getFollowerId().toString();
         if (earlyCommit == null) {
-            earlyCommit = new EarlyCommit(appender.getServer(), appenders::get, listener, timer(node));
+            ScheduledExecutorService loop = timer(node);
+            earlyCommit = new EarlyCommit(
+                    appender.getServer(),
+                    appenders::get,
+                    (term, index) -> {
+                        commits.onEarlyCommit(loop);
+                        listener.onDurable(term, index);
+                    },
+                    loop);
         }
         PipelinedLogAppender before = appenders.put(node, appender);
         if (before != null && before.getLeaderState().equals(appender.getLeaderState())) {
@@ -264,13 +275,22 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         return network.eventLoop(node).orElse(timer);
     }
 
-    /** A follower's match index has advanced. */
-    void onMatched() {
-        Objects.requireNonNull(earlyCommit).onMatched();
+    /**
+     * A follower's match index has advanced.
+     *
+     * @param report tells Ratis
+     */
+    void onMatched(Runnable report, boolean isCurrentTerm) {
+        commits.report(report);
+        if (isCurrentTerm) {
+            Objects.requireNonNull(earlyCommit).onMatched();
+        }
     }
 
-    /** This node's log worker has finished a flush. */
-    void onFlushed() {
+    /** This node's log worker has changed the flush index. */
+    private void onFlushed(Runnable report) {
+        adapter.executor().onFlushed();
+        commits.report(report);
         EarlyCommit check = earlyCommit;
         if (check != null) {
             check.onFlushed();

@@ -84,6 +84,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     private final FollowerWindow window = new FollowerWindow();
     private final SnapshotSender snapshots;
     private final VoterChange.Storage storage = this::isStored;
+    private final Runnable matchReport = this::reportMatch;
     /** When to retry after a failure, or {@link #NOT_WAITING}. */
     private volatile long retryAtNanos = NOT_WAITING;
 
@@ -285,10 +286,9 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
                 // A successful heartbeat does not imply that the follower's entries are flushed.
                 if (sent.entries() > 0 && follower.updateMatchIndex(reply.getMatchIndex())) {
                     follower.updateNextIndex(reply.getMatchIndex() + 1);
-                    if (reply.getTerm() == getServer().getInfo().getCurrentTerm()) {
-                        rpc.onMatched();
-                    }
-                    getLeaderState().onFollowerSuccessAppendEntries(follower);
+                    rpc.onMatched(
+                            matchReport,
+                            reply.getTerm() == getServer().getInfo().getCurrentTerm());
                 }
             }
             case NOT_LEADER -> onFollowerTerm(reply.getTerm());
@@ -335,6 +335,12 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             rpc.stepDown(getServer(), term);
         }
         return isLater;
+    }
+
+    private void reportMatch() {
+        if (isRunning()) {
+            getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+        }
     }
 
     /** Rewinds to the first unanswered entry and backs off. */

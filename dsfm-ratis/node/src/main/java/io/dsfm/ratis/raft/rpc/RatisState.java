@@ -5,7 +5,9 @@ import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The parts of a division's state that Ratis's public interfaces do not reach. This is the only class that calls Ratis
  * by reflection. It fails to load if a method is missing, and every node loads it when it starts.
  *
- * <p>Threading: the caller holds the division's monitor, except in the public methods and {@link #stopTimer}.
+ * <p>Threading: the caller holds the division's monitor, except in the public methods and those used at startup.
  */
 public final class RatisState {
 
@@ -44,16 +46,27 @@ public final class RatisState {
     private static final Field WORKER = field(SegmentedRaftLog.class, "fileLogWorker");
     private static final Field WORKER_RUNNING = field(WORKER.getType(), "running");
 
+    private static final Field AFTER_FLUSH = field(WORKER.getType(), "submitUpdateCommitEvent");
+    private static final Field EXECUTOR = field(STATE.getDeclaringClass(), "serverExecutor");
+
     private RatisState() {}
+
+    /** Wraps the call with which the log worker tells a leader of a new flush index. The worker makes it in every role. */
+    static void wrapAfterFlush(RaftLog log, UnaryOperator<Runnable> wrap) {
+        Object worker = read(WORKER, log);
+        write(AFTER_FLUSH, worker, wrap.apply((Runnable) read(AFTER_FLUSH, worker)));
+    }
+
+    /** Replaces the division's thread pool. The old one has no permanent threads. */
+    static void setExecutor(RaftServer.Division division, ExecutorService executor) {
+        write(EXECUTOR, division, executor);
+    }
 
     /** Whether Ratis's apply thread has yet to finish loading a snapshot that was installed. */
     static boolean isReloading(RaftServer.Division division) throws IOException {
-        try {
-            Object updater = call(UPDATER, call(STATE, division));
-            return UPDATER_STATE.get(updater).toString().equals("RELOAD");
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("cannot read Ratis's field: " + UPDATER_STATE, e);
-        }
+        return read(UPDATER_STATE, call(UPDATER, call(STATE, division)))
+                .toString()
+                .equals("RELOAD");
     }
 
     /** The node's vote in its current term. */
@@ -91,11 +104,7 @@ public final class RatisState {
 
     /** Lets the log worker exit after its current task, as closing the log does. */
     public static void stopLogWorker(RaftLog log) {
-        try {
-            WORKER_RUNNING.setBoolean(WORKER.get(log), false);
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException("cannot write Ratis's field: " + WORKER_RUNNING, e);
-        }
+        write(WORKER_RUNNING, read(WORKER, log), false);
     }
 
     /** Makes a configuration of the log known. Does nothing if it already is. */
@@ -134,6 +143,22 @@ public final class RatisState {
         } catch (NoSuchFieldException e) {
             throw new IllegalStateException(
                     "unsupported version of Apache Ratis: missing=" + name + ", accepted: 3.3.0", e);
+        }
+    }
+
+    private static Object read(Field field, @Nullable Object target) {
+        try {
+            return field.get(target);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot read Ratis's field: " + field, e);
+        }
+    }
+
+    private static void write(Field field, Object target, Object value) {
+        try {
+            field.set(target, value);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("cannot write Ratis's field: " + field + ", " + e.getMessage(), e);
         }
     }
 

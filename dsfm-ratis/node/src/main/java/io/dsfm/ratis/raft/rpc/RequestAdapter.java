@@ -3,6 +3,7 @@ package io.dsfm.ratis.raft.rpc;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.peer.PeerReceiver;
 import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
@@ -61,6 +62,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private static final int UNWRITTEN_MAX = PeerRpcType.UNFLUSHED_ENTRIES_MAX * 3 / 4;
 
     private final RaftServer server;
+    private final PeerNetwork network;
     private final ElectionGuard guard;
     private final PeerListener listener;
     private final AppendGate gate;
@@ -83,11 +85,15 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private final AtomicInteger chunks = new AtomicInteger();
     /** Admits one append or chunk at a time. Unlike the {@link DivisionLock}, it can be tried without blocking. */
     private final Lock logLock = new ReentrantLock();
+
+    private final ReplyExecutor executor = new ReplyExecutor(() -> offloaded.get() > 0 || chunks.get() > 0);
+
     /** The server's only division, cached on first use. */
     private volatile RaftServer.@Nullable Division division;
 
     RequestAdapter(RaftServer server, PeerWiring wiring, ScheduledExecutorService timer, Consumer<String> linkUps) {
         this.server = server;
+        this.network = wiring.network();
         this.guard = wiring.guard();
         this.listener = wiring.listener();
         this.gate = wiring.gate();
@@ -95,7 +101,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         this.linkUps = linkUps;
         this.truncationGuard = new TruncationGuard(wiring.releasedIndex());
         this.durableReplies = new DurableReplies(timer);
-        this.replies = new ReplyBatcher(wiring.network()::replyTogether);
+        this.replies = new ReplyBatcher(network::replyTogether);
         this.snapshotReceiver =
                 new SnapshotReceiver(chunk -> installChunk(chunk, wiring.snapshots()), wiring.snapshots());
     }
@@ -156,6 +162,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
      * are offloaded too, which preserves that order.
      */
     private CompletableFuture<byte[]> appendInOrder(String from, AppendEntriesRequestProto request) throws IOException {
+        executor.replyOn(network.replyLoop(from).orElse(null));
         if (offloaded.get() == 0 && !mayBlock(request) && logLock.tryLock()) {
             try {
                 return append(from, request, false);
@@ -177,6 +184,10 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             answer.completeExceptionally(closing());
         }
         return answer;
+    }
+
+    ReplyExecutor executor() {
+        return executor;
     }
 
     private boolean mayBlock(AppendEntriesRequestProto request) throws IOException {

@@ -2,7 +2,6 @@ package io.dsfm.ratis.raft.server;
 
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.raft.RaftListener;
-import io.dsfm.ratis.raft.rpc.FlushHook;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
@@ -139,7 +138,6 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         if (logWorker == null) {
             logWorker = Thread.currentThread();
         }
-        FlushHook.onFlushing(getServer().join());
         listener.onFlushing(writtenIndex);
         return CompletableFuture.completedFuture(null);
     }

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.raft.server;
 
 import io.dsfm.ratis.metrics.NodeMetric.Kind;
-import io.dsfm.ratis.raft.rpc.FlushHook;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -55,13 +54,7 @@ final class RatisTimers {
                     .forEach(name -> created.getDropWizardMetricRegistry()
                             .timer(
                                     MetricRegistry.name(info.getApplicationName(), component, info.getPrefix(), name),
-                                    () -> timer(name)));
+                                    () -> new Timer(new HdrReservoir())));
         }
-    }
-
-    private static Timer timer(String name) {
-        return name.equals(SegmentedRaftLogMetrics.RAFT_LOG_FLUSH_TIME)
-                ? new FlushHook(new HdrReservoir())
-                : new Timer(new HdrReservoir());
     }
 }

@@ -177,6 +177,26 @@ final class InputPathTest implements LogWriter {
         assertThat(path.doWork()).isTrue();
     }
 
+    @Test
+    void theNextTimersWaitForExecutionButNotForTheCommit() {
+        InputPath path = path();
+        mostAdvanced = withDueTimer(lastIndex);
+        assertThat(path.doWork()).isTrue();
+        assertThat(path.doWork()).as("not executed yet").isFalse();
+
+        mostAdvanced = withDueTimer(lastIndex);
+        assertThat(path.doWork()).isTrue();
+
+        underWay.remove().complete(new Appended(Fate.COMMITTED, lastIndex - 1));
+        assertThat(path.doWork()).as("only the first is executed").isFalse();
+        underWay.remove().complete(new Appended(Fate.UNKNOWN, 0));
+        assertThat(path.doWork()).as("the second may be truncated").isTrue();
+    }
+
+    private Progress withDueTimer(long index) {
+        return new Progress(index, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, KeyUsage.NONE, Versions.ANY);
+    }
+
     private InputPath congestedPathWithOneEntryInFlight() {
         InputPath path = path();
         releasableIndex = lastIndex;

@@ -2,7 +2,6 @@ package io.dsfm.ratis.raft.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.raft.PeerListener;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,11 +40,8 @@ final class EarlyCommitTest {
     /** Calls that take the log's lock. */
     private int logReads;
 
-    private final EarlyCommit check = new EarlyCommit(
-            division(),
-            followers::get,
-            Stub.of(PeerListener.class, Map.of("onDurable", args -> durable.add((Long) args[1]))),
-            eventLoop::add);
+    private final EarlyCommit check =
+            new EarlyCommit(division(), followers::get, (term, index) -> durable.add(index), eventLoop::add);
 
     @Test
     void commitsWhenTheLeadersFsyncEndsLast() {

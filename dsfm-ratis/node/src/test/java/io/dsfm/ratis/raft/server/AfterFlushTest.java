@@ -7,7 +7,6 @@ import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.PeerListener;
-import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.Stub;
@@ -38,13 +37,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that {@link RatisStateMachine} arms the hook and that Ratis calls it. The servers are real, since a new version
- * of Ratis could silently stop calling it.
- */
+/** Checks on real servers that Ratis makes the call after an fsync, since a new version could silently stop doing so. */
 @Tag("slow")
 @Timeout(120)
-final class FlushHookTest {
+final class AfterFlushTest {
 
     @TempDir
     private Path directory;
@@ -62,7 +58,6 @@ final class FlushHookTest {
 
     @Test
     void theLeadersOwnFsyncTriggersTheEarlyCommit() throws Exception {
-        RatisTimers.install();
         CompletableFuture<Void> leadersDisk = new CompletableFuture<>();
         try (RaftServer follower = start("n2", NEVER, CompletableFuture.completedFuture(null));
                 RaftServer leader = start("n1", TimeDuration.valueOf(100, TimeUnit.MILLISECONDS), leadersDisk)) {
@@ -111,9 +106,6 @@ final class FlushHookTest {
                 Map.of(
                         "onEntriesFrom", args -> null,
                         "onDurable", args -> durable.complete((Long) args[1])));
-        // Only its flush is used.
-        RatisStateMachine machine =
-                new RatisStateMachine(Stub.of(RaftListener.class, Map.of("onFlushing", args -> null)), null, null);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(node))
                 .setGroup(group)
@@ -129,28 +121,24 @@ final class FlushHookTest {
                         listener,
                         ReplicationDelay.NONE,
                         new AppendGate().open())))
-                .setStateMachine(new SlowDisk(machine.data(), disk))
+                .setStateMachine(new SlowDisk(disk))
                 .setOption(RaftStorage.StartupOption.FORMAT)
                 .build();
-        machine.getServer().complete(server);
         server.start();
         return server;
     }
 
     private static final class SlowDisk extends BaseStateMachine {
 
-        private final DataApi data;
         private final CompletableFuture<Void> disk;
 
-        SlowDisk(DataApi data, CompletableFuture<Void> disk) {
-            this.data = data;
+        SlowDisk(CompletableFuture<Void> disk) {
             this.disk = disk;
         }
 
         @Override
         public CompletableFuture<Void> flush(long writtenIndex) {
-            CompletableFuture<Void> flushed = data.flush(writtenIndex);
-            return writtenIndex < INDEX ? flushed : CompletableFuture.allOf(flushed, disk);
+            return writtenIndex < INDEX ? CompletableFuture.completedFuture(null) : disk;
         }
     }
 }
