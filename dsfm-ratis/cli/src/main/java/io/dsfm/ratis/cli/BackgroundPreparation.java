@@ -20,8 +20,8 @@ final class BackgroundPreparation implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundPreparation.class);
     private static final long POLL_MILLIS = 20;
-    /** Enough for a running group's leader to reach a node that has just started. */
-    private static final Duration LEADER_WAIT = Duration.ofSeconds(2);
+    /** Enough for a leader to reach a node that has just started, and for waiting clients to get their results. */
+    private static final Duration DELAY = Duration.ofSeconds(2);
     /** How long shutdown waits for a step to delete its temporary files. */
     private static final long CLEANUP_MILLIS = 3_000;
 
@@ -41,16 +41,16 @@ final class BackgroundPreparation implements AutoCloseable {
         void run() throws Exception;
     }
 
-    private final Duration leaderWait;
+    private final Duration delay;
     private @Nullable Thread thread;
     private boolean isCancelled;
 
     BackgroundPreparation() {
-        this(LEADER_WAIT);
+        this(DELAY);
     }
 
-    BackgroundPreparation(Duration leaderWait) {
-        this.leaderWait = leaderWait;
+    BackgroundPreparation(Duration delay) {
+        this.delay = delay;
     }
 
     /**
@@ -76,8 +76,7 @@ final class BackgroundPreparation implements AutoCloseable {
     private boolean awaitQuietMoment(Node node) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
-            boolean isQuiet =
-                    node.isCaughtUp() || System.nanoTime() - startNanos >= leaderWait.toNanos() && node.isIdle();
+            boolean isQuiet = System.nanoTime() - startNanos >= delay.toNanos() && (node.isCaughtUp() || node.isIdle());
             if (node.leads()) { // read last, since a leader is caught up too
                 return false;
             }

@@ -7,6 +7,7 @@ import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.warmup.ClassArchive;
 import io.dsfm.ratis.warmup.Headroom;
+import io.dsfm.ratis.warmup.RestartTraining;
 import io.dsfm.ratis.warmup.ScratchDirectory;
 import io.dsfm.ratis.warmup.Training;
 import io.dsfm.ratis.warmup.WarmUp;
@@ -131,8 +132,9 @@ final class NodePreparation {
 
     /** Runs the warm-up as an archive training, under load for the given time. Returns whether it succeeded. */
     static boolean train(@Nullable NodeConfig config, @Nullable NodeTls tls, Duration load)
-            throws ConfigException, InterruptedException {
+            throws ConfigException, IOException, InterruptedException {
         try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
+            RestartTraining.run(scratch());
             return WarmUp.train(
                             scratch(), WARM_UP, load, tls == null || config == null ? null : tls.amongItself(config))
                     > 0;

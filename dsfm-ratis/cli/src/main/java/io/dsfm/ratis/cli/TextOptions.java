@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.jar.ApplicationClassPath;
 import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -51,6 +52,11 @@ final class TextOptions {
             return Formats.of(TextFormat.HEXADECIMAL);
         }
         String name = application == null ? ofGroup(group) : application;
+        boolean hasNodeAnswered = application == null && group.config() == null;
+        Formats ofSchema = hasNodeAnswered && hasServiceJar() ? ofSchema(group, name) : null;
+        if (ofSchema != null) {
+            return ofSchema;
+        }
         List<StateMachineProvider> builds;
         try {
             builds = builds(group, name);
@@ -67,6 +73,34 @@ final class TextOptions {
         } catch (CommandException unreachable) {
             return new Formats(versions.known().get(0), versions); // the request itself waits for the group
         }
+    }
+
+    private static boolean hasServiceJar() {
+        return ApplicationClassPath.ofProcess()
+                .loader()
+                .map(loader -> loader.getResource("META-INF/dsfm/services"))
+                .isPresent();
+    }
+
+    /** Defers loading the service's jar, which is slow and rarely needed. Returns null if the group gives no schema. */
+    private @Nullable Formats ofSchema(GroupOptions group, String name) throws ConfigException {
+        GroupFormats versions = GroupFormats.of(group, name, () -> {
+            try {
+                return builds(group, name);
+            } catch (ConfigException | CommandException noJar) {
+                return List.of();
+            }
+        });
+        try {
+            Optional<TextFormat> active = versions.active();
+            if (active.isPresent()) {
+                return new Formats(active.get(), versions);
+            }
+        } catch (CommandException unreachable) {
+            // The caller falls back to the jar.
+        }
+        versions.close();
+        return null;
     }
 
     private Formats withoutJar(GroupOptions group, String name, CommandException noJar)

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.host.HostMain;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.tls.NodeTls;
@@ -21,18 +20,6 @@ final class WarmUpCommand extends DsfmCommand {
 
     static final String NAME = "warm-up";
 
-    /** Parsed so that the archive contains the configuration parser even if no configuration is given. */
-    private static final String EXAMPLE = """
-            group: example
-            node: n1
-            data-directory: data
-            application: example
-            variants: [example]
-            release: committed
-            members:
-              - {node: n1, raft-address: '127.0.0.1:7101', client-address: '127.0.0.1:8101'}
-            """;
-
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
@@ -49,7 +36,6 @@ final class WarmUpCommand extends DsfmCommand {
     public Integer call() throws Exception {
         StateMachineCatalog.load();
         Class.forName(HostMain.class.getName()); // host processes use the archive too
-        NodeConfigReader.parse(EXAMPLE, Path.of("example.yaml"));
         Path file = configFile;
         NodeConfig config = overrides.readIfGiven(file);
         boolean isTrained = NodePreparation.train(

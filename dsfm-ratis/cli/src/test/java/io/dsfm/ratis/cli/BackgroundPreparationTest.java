@@ -69,6 +69,19 @@ final class BackgroundPreparationTest {
     }
 
     @Test
+    void aNodeThatHasJustStartedDelaysTheWarmUpEvenIfItHasCaughtUp() throws Exception {
+        node.isCaughtUp = true;
+        try (BackgroundPreparation delayed = new BackgroundPreparation(Duration.ofDays(1))) {
+            delayed.start(node, this::endless, () -> steps.add("archive"));
+            node.polls.acquire(3);
+
+            node.leads = true;
+
+            assertThat(steps.take()).isEqualTo("archive");
+        }
+    }
+
+    @Test
     void aLeaderSkipsTheWarmUp() throws Exception {
         node.leads = true;
         node.isCaughtUp = true;

@@ -94,6 +94,23 @@ final class LauncherTest {
     }
 
     @Test
+    void aBuildCreatesTheArchiveUnlessItIsOffOrRequestedAnyway() throws Exception {
+        Path calls = folder.resolve("calls");
+        tool("bin/java", "all=$*; echo \"${all##*.Dsfm }\" >>'" + calls + "'; exit 42");
+        Path stamp = home.resolve(LIB + ".txt");
+
+        dsfm(Map.of(), "status");
+        dsfm(Map.of(), "node");
+        Files.delete(stamp);
+        dsfm(Map.of("DSFM_CACHE", "off"), "tail");
+        Files.delete(stamp);
+        dsfm(Map.of(), "prepare");
+
+        assertThat(Files.readAllLines(calls))
+                .containsExactly("prepare --training 1s", "status", "node", "tail", "prepare");
+    }
+
+    @Test
     void buildsAgainWhenASourceIsNewerOrALibraryIsGone() throws Exception {
         dsfm(Map.of(), "status");
         for (String module : MODULES) {

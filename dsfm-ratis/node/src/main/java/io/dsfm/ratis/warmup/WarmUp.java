@@ -73,7 +73,7 @@ public final class WarmUp {
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(15);
     private static final long POLL_MILLIS = 2;
-    private static final StateMachineCatalog CATALOG = new StateMachineCatalog(List.of(
+    static final StateMachineCatalog CATALOG = new StateMachineCatalog(List.of(
             new WarmUpMachine.Provider(WarmUpMachine.Provider.RESTORED),
             new WarmUpMachine.Provider(WarmUpMachine.Provider.REVERTIBLE)));
 

@@ -68,6 +68,10 @@ final class ClassArchiveIT {
                 .as("a longer training replaces it, if it has profiles")
                 .containsPattern(Runtime.version().feature() >= 25 ? "(?m)^created " : "already exists");
         assertThat(loadedFrom(cached)).contains("shared objects file");
+        assertThat(loadedByNodeWithApiPort(cached))
+                .filteredOn(line -> line.contains(".GrpcApiPort "))
+                .isNotEmpty()
+                .allMatch(line -> line.contains("shared objects file"));
 
         Path archive = archiveIn(cache);
         byte[] bytes = Files.readAllBytes(archive);
@@ -210,6 +214,16 @@ final class ClassArchiveIT {
         all.put("JAVA_HOME", System.getProperty("java.home"));
         all.put("PATH", "/usr/bin:/bin");
         return all;
+    }
+
+    private static List<String> loadedByNodeWithApiPort(Map<String, String> environment) throws Exception {
+        Path loaded = elsewhere.resolve("loaded-by-node");
+        Map<String, String> all = new HashMap<>(environment);
+        all.put("DSFM_JAVA_OPTS", "-Xlog:class+load:file=" + loaded);
+        String api = "api: {address: '127.0.0.1:" + FreePorts.find(1).get(0) + "'}\n";
+        Path config = Files.writeString(config("api"), api, StandardOpenOption.APPEND);
+        startUntil(all, "--config=" + config, "serves clients");
+        return Files.readAllLines(loaded);
     }
 
     /** Where a class of the client comes from that each command uses. */
