@@ -9,6 +9,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.ResultStream;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.embedded.EmbeddedNode;
 import io.dsfm.ratis.embedded.NodeBuilder;
 import io.dsfm.ratis.stream.ResultFilter;
@@ -65,6 +66,8 @@ final class TypedClientIT {
         TransferReply transfer(TransferRequest request);
 
         TransferReply transfer(TransferRequest request, Duration deadline);
+
+        Executed<TransferReply> transfer(TransferRequest request, SubmitOptions options);
 
         CompletableFuture<Executed<TransferReply>> transferAsync(TransferRequest request);
 
@@ -181,6 +184,25 @@ final class TypedClientIT {
                             .setCents(1)
                             .build())
                     .isEqualTo(last.events(Transferred.class));
+        }
+    }
+
+    @Test
+    void executesACommandOnceUnderItsKeyAcrossClients() {
+        try (GroupClient one = connect();
+                GroupClient other = connect()) {
+            LedgerApi ledger = ServiceClient.create(one, LedgerProto.class, LedgerApi.class);
+            LedgerApi retrying = ServiceClient.create(other, LedgerProto.class, LedgerApi.class);
+            long from = ledger.openWith(5);
+            long to = ledger.openWith(5);
+            SubmitOptions key = SubmitOptions.DEFAULT.withIdempotencyKey("rent");
+
+            long sequence = ledger.transfer(transfer(from, to, 2), key).sequence();
+
+            assertThat(retrying.transfer(transfer(from, to, 2), key).sequence()).isEqualTo(sequence);
+            assertThatThrownBy(() -> retrying.transfer(transfer(from, to, 1), key))
+                    .isInstanceOf(RefusedException.class);
+            assertThat(ledger.balance(from)).isEqualTo(3);
         }
     }
 

@@ -205,6 +205,9 @@ public final class NodeConfigWriter {
             lines.add("  min-retention", DurationText.format(keys.minRetention()));
             lines.add("  retention", DurationText.format(keys.retention()));
             lines.add("  max-bytes", SizeText.format(keys.maxBytes()));
+            if (keys.softMaxBytes() != keys.maxBytes()) {
+                lines.add("  soft-max-bytes", SizeText.format(keys.softMaxBytes()));
+            }
         }
     }
 

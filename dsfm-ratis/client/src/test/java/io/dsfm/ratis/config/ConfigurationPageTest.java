@@ -129,6 +129,7 @@ final class ConfigurationPageTest {
         defaults.put("idempotency.min-retention", DurationText.format(keys.minRetention()));
         defaults.put("idempotency.retention", DurationText.format(keys.retention()));
         defaults.put("idempotency.max-bytes", SizeText.format(keys.maxBytes()));
+        defaults.put("idempotency.soft-max-bytes", SizeText.format(keys.softMaxBytes()));
         String section = "";
         for (String line : NodeConfigWriter.format(config).lines().toList()) {
             String[] parts = line.strip().split(": ?", 2);

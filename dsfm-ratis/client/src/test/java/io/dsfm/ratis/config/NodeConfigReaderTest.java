@@ -286,7 +286,7 @@ final class NodeConfigReaderTest {
                         limits: {input-bytes: 1MiB, entry-bytes: 2097152}
                         snapshots: {every-bytes: 1 GiB}
                         sessions: {timeout: 2d}
-                        idempotency: {retention: 1m}
+                        idempotency: {retention: 1m, max-bytes: 1GiB}
                         stream: {disk-bytes: 0, memory-bytes: 1GiB}
                         """, FILE);
 
@@ -298,6 +298,7 @@ final class NodeConfigReaderTest {
         assertThat(config.snapshots().everyBytes()).isEqualTo(1L << 30);
         assertThat(config.sessions().timeout()).isEqualTo(Duration.ofDays(2));
         assertThat(config.sessions().idempotency().minRetention()).isEqualTo(Duration.ofMinutes(1));
+        assertThat(config.sessions().idempotency().softMaxBytes()).isEqualTo(1L << 30);
         assertThat(config.stream().diskBytes()).isZero();
         assertThat(config.stream().memoryBytes()).isEqualTo(1L << 30);
         assertThat(config.stream().stall()).isEqualTo(Duration.ofSeconds(10));
@@ -331,7 +332,8 @@ final class NodeConfigReaderTest {
                     snapshots: {segment-bytes: 2GiB}    | snapshots.segment-bytes   | '2GiB'    | 64KiB to 1GiB
                     sessions: {timeout: 31d}            | sessions.timeout          | '31d'     | 1s to 720h
                     idempotency: {min-retention: 25h}   | idempotency.min-retention | 25h       | at most idempotency.retention
-                    idempotency: {max-bytes: 1KiB}      | idempotency.max-bytes     | '1KiB'    | 64KiB to 4GiB
+                    idempotency: {max-bytes: 1KiB}      | idempotency.max-bytes     | '1KiB'    | 64KiB to 64GiB
+                    idempotency: {soft-max-bytes: 17GiB}| idempotency.soft-max-bytes| '17GiB'   | 64KiB to 16GiB
                     sessions: {sessions: 0}             | sessions.sessions         | '0'       | 1 to 1000000
                     sessions: {answers-kept: 65537}     | sessions.answers-kept     | '65537'   | 1 to 65536
                     sessions: {answer-bytes-kept: 1023} | sessions.answer-bytes-kept| '1023'    | 1KiB to 1GiB

@@ -111,7 +111,8 @@ final class NodeConfigWriterTest {
                         new Idempotency(
                                 Duration.ofSeconds(random.nextInt(1, 100)),
                                 Duration.ofMinutes(random.nextInt(2, 100)),
-                                random.nextLong(64 << 10, 4L << 30))),
+                                random.nextLong(1, 3) << 30,
+                                1L << 30)),
                 new NodeConfig.Stream(
                         random.nextInt(16, 1 << 24),
                         random.nextLong(64 << 10, 1L << 36),

@@ -1,40 +1,59 @@
 package io.dsfm.ratis.core;
 
-import java.io.IOException;
-import java.io.OutputStream;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * An append-only sequence of bytes in fixed-size chunks, which are freed from the front. A byte's address is the number
- * of bytes appended before it.
+ * A sequence of bytes that grows at the end and is freed from the front. Full chunks go to a {@link KeyStorage}. A byte's
+ * address is the number of bytes before it.
  *
- * <p>Threading: one thread. Another thread may read a {@link #copy}.
+ * <p>Threading: one thread. Another thread may read and release a {@link #view}.
  *
- * <p>Invariants: no byte of a chunk is written twice, and the array of chunks is replaced rather than modified, so a
- * copy takes constant time and never changes.
+ * <p>Invariants: no byte of a chunk is written twice, and no chunk is freed while a view is open, so a view never changes.
  */
 final class ByteLog {
 
-    private static final int CHUNK_SHIFT = 16;
-    /** Small enough for the garbage collector to treat a chunk as an ordinary object. */
-    private static final int CHUNK_BYTES = 1 << CHUNK_SHIFT;
-
-    private byte[][] chunks = new byte[0][];
+    private final KeyStorage storage;
+    private final int chunkBytes;
+    private final List<KeyStorage.Chunk> chunks = new ArrayList<>();
+    /** The bytes after the last full chunk. */
+    private byte[] tail = new byte[0];
     /** The number of chunks that were freed. */
     private long freed;
 
     private long end;
-    /** Whether another log may have written to the rest of the last chunk. */
-    private boolean isShared;
+    private int views;
+    private final List<Runnable> afterViews = new ArrayList<>();
 
-    /** Returns an independent log with the same bytes. */
-    ByteLog copy() {
-        ByteLog copy = new ByteLog();
-        copy.chunks = chunks;
-        copy.freed = freed;
-        copy.end = end;
-        copy.isShared = true;
-        return copy;
+    ByteLog(KeyStorage storage) {
+        this.storage = storage;
+        chunkBytes = storage.chunkBytes();
+    }
+
+    /** Returns the current bytes for reading, until {@link #onViewReleased}. Copies one reference per chunk. */
+    synchronized ByteLog view() {
+        ByteLog view = new ByteLog(storage);
+        view.chunks.addAll(chunks);
+        view.tail = tail;
+        view.freed = freed;
+        view.end = end;
+        views++;
+        return view;
+    }
+
+    synchronized void onViewReleased() {
+        if (--views == 0) {
+            afterViews.forEach(Runnable::run);
+            afterViews.clear();
+        }
+    }
+
+    private synchronized void runAfterViews(Runnable action) {
+        if (views == 0) {
+            action.run();
+        } else {
+            afterViews.add(action);
+        }
     }
 
     /** Returns the address of the next byte. */
@@ -43,56 +62,68 @@ final class ByteLog {
     }
 
     void append(byte[] bytes, int offset, int length) {
-        if (isShared && offsetOf(end) > 0) {
-            chunks = chunks.clone();
-            chunks[chunks.length - 1] = chunkOf(end).clone();
-        }
-        isShared = false;
         for (int done = 0; done < length; ) {
             if (offsetOf(end) == 0) {
-                chunks = Arrays.copyOf(chunks, chunks.length + 1);
-                chunks[chunks.length - 1] = new byte[CHUNK_BYTES];
+                tail = new byte[chunkBytes];
             }
-            int part = Math.min(length - done, CHUNK_BYTES - offsetOf(end));
-            System.arraycopy(bytes, offset + done, chunkOf(end), offsetOf(end), part);
+            int part = Math.min(length - done, chunkBytes - offsetOf(end));
+            System.arraycopy(bytes, offset + done, tail, offsetOf(end), part);
             done += part;
             end += part;
+            if (offsetOf(end) == 0) {
+                chunks.add(storage.store(tail));
+            }
         }
     }
 
-    /** Fills the array with the bytes at an address. */
-    void read(long address, byte[] target) {
-        for (int done = 0; done < target.length; ) {
+    /** Copies the bytes at an address to the start of the array. */
+    void read(long address, byte[] target, int length) {
+        for (int done = 0; done < length; ) {
             long at = address + done;
-            int part = Math.min(target.length - done, CHUNK_BYTES - offsetOf(at));
-            System.arraycopy(chunkOf(at), offsetOf(at), target, done, part);
+            int part = Math.min(length - done, chunkBytes - offsetOf(at));
+            if (chunkOf(at) == chunks.size()) {
+                System.arraycopy(tail, offsetOf(at), target, done, part);
+            } else {
+                chunks.get(chunkOf(at)).read(offsetOf(at), target, done, part);
+            }
             done += part;
         }
     }
 
-    /** Writes the bytes from {@code from} up to but excluding {@code to}. */
-    void writeTo(OutputStream out, long from, long to) throws IOException {
-        for (long at = from; at < to; ) {
-            int part = (int) Math.min(to - at, CHUNK_BYTES - offsetOf(at));
-            out.write(chunkOf(at), offsetOf(at), part);
-            at += part;
+    /** Removes the bytes from an address on. */
+    void truncate(long address) {
+        if (address < end) {
+            byte[] kept = new byte[chunkBytes];
+            read(address - offsetOf(address), kept, offsetOf(address));
+            free(chunks.subList(chunkOf(address), chunks.size()));
+            tail = kept;
+            end = address;
         }
     }
 
     /** Frees the chunks that lie entirely below an address. */
     void freeBelow(long address) {
-        int count = (int) ((address >>> CHUNK_SHIFT) - freed);
+        int count = chunkOf(address);
         if (count > 0) {
-            chunks = Arrays.copyOfRange(chunks, count, chunks.length);
+            free(chunks.subList(0, count));
             freed += count;
         }
     }
 
-    private byte[] chunkOf(long address) {
-        return chunks[(int) ((address >>> CHUNK_SHIFT) - freed)];
+    private void free(List<KeyStorage.Chunk> range) {
+        range.forEach(chunk -> runAfterViews(chunk::free));
+        range.clear();
     }
 
-    private static int offsetOf(long address) {
-        return (int) address & (CHUNK_BYTES - 1);
+    void close() {
+        runAfterViews(storage::close);
+    }
+
+    private int chunkOf(long address) {
+        return (int) (address / chunkBytes - freed);
+    }
+
+    private int offsetOf(long address) {
+        return (int) (address % chunkBytes);
     }
 }

@@ -38,19 +38,24 @@ public final class FrozenReplica {
      * @return null if the state machine is not {@link Freezable}, or the copy would exceed the limit
      */
     public static @Nullable FrozenReplica of(Replica replica, int copyBytesMax) throws IOException {
-        if (!(replica.machine() instanceof Freezable machine)) {
-            return null;
-        }
+        return replica.machine() instanceof Freezable machine ? of(replica, copyBytesMax, machine::freeze) : null;
+    }
+
+    /** Captures the state machine's part of a snapshot. */
+    public interface Capture {
+        Freezable.View view() throws IOException;
+    }
+
+    /** Freezes a replica with any state machine. Returns null if the copy would exceed the limit. */
+    public static @Nullable FrozenReplica of(Replica replica, int copyBytesMax, Capture machine) throws IOException {
         Copy preamble = new Copy(copyBytesMax);
         try {
             replica.writePreamble(new DataOutputStream(preamble));
         } catch (TooLargeException e) {
             return null;
         }
-        return new FrozenReplica(
-                preamble.bytes,
-                replica.freezeKeys(),
-                Objects.requireNonNull(machine.freeze(), "freeze() returned null"));
+        Freezable.View view = Objects.requireNonNull(machine.view(), "freeze() returned null");
+        return new FrozenReplica(preamble.bytes, replica.freezeKeys(), view);
     }
 
     /** Writes the bytes that {@link Replica#writeSnapshot} would have written at the freeze. */
@@ -61,8 +66,9 @@ public final class FrozenReplica {
         out.flush();
     }
 
-    /** Releases the state machine's view. Call it exactly once, after any write has returned. */
+    /** Releases the views. Call it exactly once, after any write has returned. */
     public void release() {
+        keys.close();
         view.release();
     }
 

@@ -34,6 +34,7 @@ public final class InputBatchCodec {
     private static final int KEY_BYTES = 1 + RequestKey.BYTES;
     static final byte CHANGE_KEY_LIMITS = 9;
     static final byte SKIP_INPUT = 10;
+    static final byte CHANGE_COMPACT_KEY_LIMITS = 11;
     /** A separate kind, so that older nodes stop here instead of ignoring the version change. */
     static final byte ACTIVATE = 40;
 
@@ -78,7 +79,9 @@ public final class InputBatchCodec {
     private static int bodyBytes(Input input) {
         if (input instanceof Input.FireTimers) {
             return 5;
-        } else if (input instanceof Input.ChangeSettings || input instanceof Input.ChangeKeyLimits) {
+        } else if (input instanceof Input.ChangeKeyLimits change) {
+            return 1 + Long.BYTES * change.limits().fields().length;
+        } else if (input instanceof Input.ChangeSettings) {
             return 25;
         } else if (input instanceof Input.Activate || input instanceof Input.Skip) {
             return 9;
@@ -132,9 +135,10 @@ public final class InputBatchCodec {
                     .putInt(settings.answerBytesKept())
                     .putInt(settings.digestInterval());
         } else if (input instanceof Input.ChangeKeyLimits change) {
-            KeyLimits limits = change.limits();
-            out.put(CHANGE_KEY_LIMITS).putLong(limits.minRetentionNanos()).putLong(limits.retentionNanos());
-            out.putLong(limits.bytesMax());
+            out.put(change.limits().isCompact() ? CHANGE_COMPACT_KEY_LIMITS : CHANGE_KEY_LIMITS);
+            for (long field : change.limits().fields()) {
+                out.putLong(field);
+            }
         } else if (input instanceof Input.Checkpoint checkpoint) {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
         } else if (input instanceof Input.Activate activate) {

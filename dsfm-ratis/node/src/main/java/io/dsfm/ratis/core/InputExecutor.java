@@ -128,7 +128,7 @@ final class InputExecutor {
 
     /** Whether another key will fit even if every announced one gets the largest output. */
     private boolean hasRoomAfterAnnounced() {
-        return keys.room() > announcedKeys.size() * (KeyTable.KEY_BYTES + output.encodedBytesMax());
+        return keys.room() > announcedKeys.size() * (keys.limits().keyBytes() + output.encodedBytesMax());
     }
 
     /** Executes the reader's current request, unless it is rejected or a retry. */
@@ -219,7 +219,7 @@ final class InputExecutor {
                 encoded);
         RequestKey key = submit.key();
         if (key != null) {
-            keys.add(key, response);
+            keys.add(new KeyRecord(key, response));
         }
         return consumed(OutcomeKind.EXECUTED, submit, session, response);
     }

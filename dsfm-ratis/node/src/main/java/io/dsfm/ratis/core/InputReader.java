@@ -157,7 +157,8 @@ public final class InputReader {
             case KEEP_ALIVE -> keepAlive(in.getLong(), in.getLong());
             case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
             case CHANGE_SETTINGS -> readSettings();
-            case CHANGE_KEY_LIMITS -> readKeyLimits();
+            case CHANGE_KEY_LIMITS -> readKeyLimits(false);
+            case InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readKeyLimits(true);
             case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
             case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong());
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
@@ -183,9 +184,12 @@ public final class InputReader {
         }
     }
 
-    private Input readKeyLimits() {
+    private Input readKeyLimits(boolean isCompact) {
         try {
-            return new Input.ChangeKeyLimits(new KeyLimits(in.getLong(), in.getLong(), in.getLong()));
+            return new Input.ChangeKeyLimits(
+                    isCompact
+                            ? new KeyLimits(in.getLong(), in.getLong(), in.getLong(), in.getLong(), true)
+                            : new KeyLimits(in.getLong(), in.getLong(), in.getLong()));
         } catch (IllegalArgumentException e) {
             throw damaged(e.getMessage());
         }

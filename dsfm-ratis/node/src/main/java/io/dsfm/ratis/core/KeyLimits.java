@@ -7,22 +7,52 @@ import io.dsfm.statemachine.Digest64;
  *
  * @param minRetentionNanos a key is kept at least this long; a full table refuses new keys instead
  * @param retentionNanos a key is kept at most this long
- * @param bytesMax the size above which the oldest keys are evicted
+ * @param bytesMax the size of the protected keys at which new keys are refused
+ * @param softBytesMax the size above which the oldest unprotected keys are evicted
+ * @param isCompact whether keys are counted and written as in snapshot format 4. Format 3 has only one size limit
  */
-public record KeyLimits(long minRetentionNanos, long retentionNanos, long bytesMax) {
+public record KeyLimits(
+        long minRetentionNanos, long retentionNanos, long bytesMax, long softBytesMax, boolean isCompact) {
 
     /** The limits in effect until a leader appends others. They are part of the log format and must not change. */
     public static final KeyLimits INITIAL = new KeyLimits(300_000_000_000L, 86_400_000_000_000L, 64L << 20);
 
     /** Rejects values below 1, and a minimum above the maximum. */
     public KeyLimits {
-        if (minRetentionNanos < 1 || retentionNanos < minRetentionNanos || bytesMax < 1) {
+        if (minRetentionNanos < 1
+                || retentionNanos < minRetentionNanos
+                || softBytesMax < 1
+                || bytesMax < softBytesMax) {
             throw new IllegalArgumentException("invalid limits for idempotency keys: minRetentionNanos="
-                    + minRetentionNanos + ", retentionNanos=" + retentionNanos + ", bytesMax=" + bytesMax);
+                    + minRetentionNanos + ", retentionNanos=" + retentionNanos + ", bytesMax=" + bytesMax
+                    + ", softBytesMax=" + softBytesMax);
         }
     }
 
+    /** Creates limits of format 3. */
+    public KeyLimits(long minRetentionNanos, long retentionNanos, long bytesMax) {
+        this(minRetentionNanos, retentionNanos, bytesMax, bytesMax, false);
+    }
+
+    /** Returns the limits for a group in which some member reads only format 3, and keeps all keys on its heap. */
+    public KeyLimits forOlderMembers() {
+        return new KeyLimits(minRetentionNanos, retentionNanos, softBytesMax);
+    }
+
+    /** What a key counts towards the limits besides its output, which has 12 bytes of framing. Part of the log format. */
+    int keyBytes() {
+        return isCompact ? 52 : 88;
+    }
+
+    /** Returns the values that the log and snapshots store. */
+    long[] fields() {
+        return isCompact
+                ? new long[] {minRetentionNanos, retentionNanos, bytesMax, softBytesMax}
+                : new long[] {minRetentionNanos, retentionNanos, bytesMax};
+    }
+
     long digest() {
-        return Digest64.append(Digest64.append(Digest64.mix(minRetentionNanos), retentionNanos), bytesMax);
+        long digest = Digest64.append(Digest64.append(Digest64.mix(minRetentionNanos), retentionNanos), bytesMax);
+        return isCompact ? Digest64.append(digest, softBytesMax) : digest;
     }
 }

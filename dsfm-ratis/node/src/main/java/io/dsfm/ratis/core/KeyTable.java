@@ -4,99 +4,105 @@ import io.dsfm.statemachine.Digest64;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The idempotency keys and the first result of each. Part of the replicated state.
  *
  * <p>A key is <em>protected</em> for its minimum retention. After that it is evicted, oldest first, when it exceeds the
- * maximum retention or the table exceeds its size limit. A new key is accepted while the protected keys are below the
- * size limit. Eviction runs only before an entry, so a key does not disappear while the entry's inputs are announced.
+ * maximum retention or the table exceeds its soft limit. A new key is accepted while the protected keys are below the
+ * hard limit. Eviction runs only before an entry, so a key does not disappear while the entry's inputs are announced.
  *
- * <p>There is no object per key. The {@linkplain KeyRecord records} lie in a {@link ByteLog} in execution order, and
- * each links to the previous record in its hash bucket. A lookup stops at the first link below {@code oldest}, so
- * eviction does not touch the buckets. Nothing is rehashed: when an index is full, later records go into a larger one.
+ * <p>There is no object per key. The records lie in a {@link ByteLog} in execution order, and a {@link KeyIndex} finds
+ * them. Eviction only moves {@code oldest}. The space is freed once no rollback can need it.
  *
  * <p>Threading: one thread. Another thread may write a {@link Frozen}.
  *
- * <p>Invariants: {@code oldest <= oldestProtected <= log.end()}. Timestamps never decrease from one record to the next.
- * {@code summed} is the sum of the digests of the records from {@code oldest} on.
+ * <p>Invariants: {@code oldest <= oldestProtected <= end}. Timestamps never decrease from one record to the next.
  */
 final class KeyTable {
 
-    /** What a key counts towards the size limit besides its output: its header, and its share of the buckets. */
-    static final int KEY_BYTES = 88;
+    /** The distance between milestones, and so the most that one eviction reads. */
+    private static final int MILESTONE_BYTES = 256 << 10;
 
-    private static final int BUCKETS_MIN = 256;
-    private static final int KEYS_PER_BUCKET = 2;
-    private static final int GROWTH = 4;
-    /** A link is an address plus one, so that a new bucket is empty. */
-    private static final long NO_LINK = 0;
+    private static final int SCAN_BYTES = 64 << 10;
 
-    /** The position of a record: its address, and the number of records before it. */
-    private record Position(long address, long ordinal) {}
-
-    /** The hash buckets for the records from {@code first} up to the next index. */
-    private static final class Index {
-        private final Position first;
-        private final long[] buckets;
-
-        Index(Position first, int size) {
-            this.first = first;
-            buckets = new long[size];
-        }
-
-        int bucketOf(long keyHigh) {
-            return (int) keyHigh & (buckets.length - 1);
+    /** The address of a record, with the count, output size and digest sum of all records before it. */
+    private record Position(long address, long keys, long outputBytes, long digest) {
+        Position after(KeyRecord record, long nextAddress) {
+            return new Position(
+                    nextAddress, keys + 1, outputBytes + record.first().output().length, digest + record.digest());
         }
     }
+
+    /** A record that eviction can skip to without reading those before it. */
+    private record Milestone(Position position, long timestampNanos) {}
+
+    /** The oldest record that an undo step brings back. */
+    private record Mark(long step, long oldestAddress) {}
 
     private final UndoLog undo;
-    private final KeyRecord record = new KeyRecord();
+    private final ByteLog log;
+    private final KeyIndex index;
+    private final KeyCodec lookups;
+    private final KeyCodec atOldest;
+    private final KeyCodec atProtected;
+    private final NavigableMap<Long, Milestone> milestones = new TreeMap<>();
+    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
     private boolean isUsed;
     private KeyLimits limits = KeyLimits.INITIAL;
-    private ByteLog log = new ByteLog();
-    /** Oldest first. Replaced rather than modified. */
-    private List<Index> indexes = List.of();
-
-    private Position oldest = new Position(0, 0);
+    private Position oldest = new Position(0, 0, 0, 0);
     private Position oldestProtected = oldest;
-    /** The number of records ever appended. */
-    private long appended;
+    private Position end = oldest;
 
-    private long summed;
-
-    KeyTable(UndoLog undo) {
+    KeyTable(UndoLog undo, KeyStorage storage) {
         this.undo = undo;
+        log = new ByteLog(storage);
+        index = new KeyIndex(undo, storage);
+        lookups = new KeyCodec(log, KeyIndex.BLOCK_BYTES);
+        atOldest = new KeyCodec(log, SCAN_BYTES);
+        atProtected = new KeyCodec(log, SCAN_BYTES);
     }
 
-    /** Records the state to which a rollback to the new mark returns. Changes to buckets are recorded as they occur. */
+    /** Records the state to which a rollback to the new mark returns. The index records its own changes. */
     void onMarked() {
         boolean wasUsed = isUsed;
         KeyLimits markedLimits = limits;
-        ByteLog markedLog = log.copy();
-        List<Index> markedIndexes = indexes;
         Position markedOldest = oldest;
         Position markedProtected = oldestProtected;
-        long markedAppended = appended;
-        long markedSum = summed;
+        Position markedEnd = end;
+        marks.addLast(new Mark(undo.nextStep(), oldest.address));
         undo.record(() -> {
+            marks.removeLast();
             isUsed = wasUsed;
             limits = markedLimits;
-            log = markedLog;
-            indexes = markedIndexes;
             oldest = markedOldest;
             oldestProtected = markedProtected;
-            appended = markedAppended;
-            summed = markedSum;
+            end = markedEnd;
+            truncate();
         });
+    }
+
+    /** Discards everything after {@code end}. */
+    private void truncate() {
+        log.truncate(end.address);
+        milestones.tailMap(end.address).clear();
+        lookups.onTruncated();
+        atOldest.onTruncated();
+        atProtected.onTruncated();
     }
 
     /** Whether the table has ever had a key or limits. Until then it is absent from digests and snapshots. */
     boolean isUsed() {
         return isUsed;
+    }
+
+    KeyLimits limits() {
+        return limits;
     }
 
     /** Replaces the limits. */
@@ -112,35 +118,45 @@ final class KeyTable {
     /** Evicts the keys that the limits do not allow. */
     void expire(long nowNanos) {
         endProtection(nowNanos);
-        while (oldest.ordinal < oldestProtected.ordinal) {
-            record.load(log, oldest.address);
-            if (nowNanos - record.timestampNanos() <= limits.retentionNanos()
-                    && bytesFrom(oldest) <= limits.bytesMax()) {
-                break;
-            }
-            summed -= record.digest();
-            oldest = afterRecord(oldest);
-        }
-        log.freeBelow(oldest.address);
-        while (!indexes.isEmpty() && oldest.ordinal >= (indexes.size() > 1 ? indexes.get(1).first.ordinal : appended)) {
-            indexes = List.copyOf(indexes.subList(1, indexes.size()));
-        }
+        oldest = skip(atOldest, oldest, oldestProtected, nowNanos - limits.retentionNanos(), limits.softBytesMax());
+        freeEvicted();
     }
 
     private void endProtection(long nowNanos) {
-        while (oldestProtected.ordinal < appended
-                && nowNanos - record.load(log, oldestProtected.address).timestampNanos() > limits.minRetentionNanos()) {
-            oldestProtected = afterRecord(oldestProtected);
+        oldestProtected =
+                skip(atProtected, oldestProtected, end, nowNanos - limits.minRetentionNanos(), Long.MAX_VALUE);
+    }
+
+    /** Returns the first position up to {@code to} from which the records are both recent and small enough. */
+    private Position skip(KeyCodec cursor, Position from, Position to, long sinceNanos, long bytesMax) {
+        Position at = from;
+        while (at.keys < to.keys
+                && (cursor.load(at.address).timestampNanos() < sinceNanos || bytesFrom(at) > bytesMax)) {
+            at = at.after(cursor.decode(), cursor.nextAddress());
+            for (Milestone next : milestones.subMap(at.address, to.address).values()) {
+                if (next.timestampNanos >= sinceNanos && bytesFrom(next.position) <= bytesMax) {
+                    break;
+                }
+                at = next.position;
+            }
+        }
+        return at;
+    }
+
+    private void freeEvicted() {
+        while (!marks.isEmpty() && !undo.holds(marks.getFirst().step)) {
+            marks.removeFirst();
+        }
+        long needed = marks.isEmpty() ? oldest.address : marks.getFirst().oldestAddress;
+        log.freeBelow(needed);
+        index.freeBelow(needed);
+        while (!milestones.isEmpty() && milestones.firstKey() < needed) {
+            milestones.pollFirstEntry();
         }
     }
 
-    /** Returns the position after the loaded record. */
-    private Position afterRecord(Position position) {
-        return new Position(position.address + record.sizeBytes(), position.ordinal + 1);
-    }
-
     private long bytesFrom(Position from) {
-        return log.end() - from.address + (appended - from.ordinal) * (KEY_BYTES - KeyRecord.HEADER_BYTES);
+        return end.outputBytes - from.outputBytes + (end.keys - from.keys) * limits.keyBytes();
     }
 
     /** Returns how many bytes of new keys are accepted. While this is positive, one key of any size is. */
@@ -149,137 +165,127 @@ final class KeyTable {
     }
 
     boolean contains(RequestKey key) {
-        return linkTo(key) != NO_LINK;
+        return find(key) != null;
     }
 
     /** Returns the response to the first request with this key, without a request number; null if the key is new. */
     @Nullable
     Response find(RequestKey key) {
-        long link = linkTo(key);
-        return link == NO_LINK ? null : record.response(log, link - 1);
-    }
-
-    /** Finds a key and leaves its record loaded. */
-    private long linkTo(RequestKey key) {
-        for (int i = indexes.size() - 1; i >= 0; i--) {
-            Index index = indexes.get(i);
-            for (long link = index.buckets[index.bucketOf(key.high())]; link > oldest.address; link = record.link()) {
-                if (record.load(log, link - 1).hasKey(key)) {
-                    return link;
-                }
-            }
-        }
-        return NO_LINK;
+        return index.find(key, oldest.address, lookups);
     }
 
     /** Stores the response to the first request with a new key. */
-    void add(RequestKey key, Response first) {
+    void add(KeyRecord record) {
         isUsed = true;
-        record.set(key, first);
-        appendRecord(first.output());
+        KeyCodec.append(log, record);
+        onAppended(record, log.end());
     }
 
-    private void appendRecord(byte[] output) {
-        Index index = indexWithRoom();
-        int bucket = index.bucketOf(record.keyHigh());
-        long previous = index.buckets[bucket];
-        if (undo.isRecording()) {
-            undo.record(() -> index.buckets[bucket] = previous);
+    private void onAppended(KeyRecord record, long nextAddress) {
+        if (end.address / MILESTONE_BYTES != nextAddress / MILESTONE_BYTES) {
+            milestones.put(end.address, new Milestone(end, record.first().timestampNanos()));
         }
-        index.buckets[bucket] = log.end() + 1;
-        record.appendTo(log, previous, output);
-        appended++;
-        summed += record.digest();
-    }
-
-    private Index indexWithRoom() {
-        int size = BUCKETS_MIN;
-        if (!indexes.isEmpty()) {
-            Index newest = indexes.get(indexes.size() - 1);
-            if (appended - Math.max(oldest.ordinal, newest.first.ordinal)
-                    < (long) KEYS_PER_BUCKET * newest.buckets.length) {
-                return newest;
-            }
-            size = newest.buckets.length * GROWTH;
-        }
-        Index added = new Index(new Position(log.end(), appended), size);
-        List<Index> grown = new ArrayList<>(indexes);
-        grown.add(added);
-        indexes = List.copyOf(grown);
-        return added;
+        index.add(record.key(), end.address, nextAddress, end.keys - oldest.keys);
+        end = end.after(record, nextAddress);
     }
 
     long digest() {
-        return Digest64.append(summed, limits.digest());
+        return Digest64.append(end.digest - oldest.digest, limits.digest());
     }
 
     KeyUsage usage(long nowNanos) {
         if (!isUsed) {
             return KeyUsage.NONE;
         }
-        long keys = appended - oldest.ordinal;
-        long ageNanos =
-                keys == 0 ? 0 : nowNanos - record.load(log, oldest.address).timestampNanos();
+        long keys = end.keys - oldest.keys;
+        long ageNanos = keys == 0 ? 0 : nowNanos - atOldest.load(oldest.address).timestampNanos();
         return new KeyUsage(true, limits, keys, bytesFrom(oldest), bytesFrom(oldestProtected), ageNanos);
     }
 
-    /** Returns the current contents, in constant time. */
+    /** Returns the current contents without copying them. */
     Frozen freeze() {
-        return new Frozen(isUsed, limits, log.copy(), oldest.address, appended - oldest.ordinal);
+        return new Frozen(isUsed, limits, log, log.view(), oldest.address, end.keys - oldest.keys);
     }
 
-    /** The contents of a table at one moment, unaffected by later changes and rollbacks. */
-    record Frozen(boolean isUsed, KeyLimits limits, ByteLog log, long from, long keys) {
+    /** The contents of a table at one moment, unaffected by later changes and rollbacks until it is closed. */
+    record Frozen(boolean isUsed, KeyLimits limits, ByteLog log, ByteLog view, long from, long keys)
+            implements AutoCloseable {
 
-        /** Serializes the table. Writes nothing if it was never used. */
+        /** Writes the limits, the records' size (format 4) or count (format 3), and the records; nothing if unused. */
         void writeTo(DataOutputStream out) throws IOException {
             if (!isUsed) {
                 return;
             }
-            out.writeLong(limits.minRetentionNanos());
-            out.writeLong(limits.retentionNanos());
-            out.writeLong(limits.bytesMax());
-            out.writeLong(keys);
-            KeyRecord record = new KeyRecord();
-            for (long at = from; at < log.end(); at += record.sizeBytes()) {
-                log.writeTo(
-                        out,
-                        at + KeyRecord.LINK_BYTES,
-                        at + record.load(log, at).sizeBytes());
+            for (long field : limits.fields()) {
+                out.writeLong(field);
             }
+            out.writeLong(limits.isCompact() ? view.end() - from : keys);
+            KeyCodec cursor = new KeyCodec(view, SCAN_BYTES);
+            for (long at = from; at < view.end(); at = cursor.nextAddress()) {
+                if (limits.isCompact()) {
+                    cursor.load(at).copyTo(out);
+                } else {
+                    cursor.load(at).decode().writeFixed(out);
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            log.onViewReleased();
         }
     }
 
-    /**
-     * Replaces the table with the output of {@link Frozen#writeTo}.
-     *
-     * @param isStored whether the snapshot has a table
-     * @param nowNanos the log time of the snapshot
-     */
-    void readFrom(DataInputStream in, boolean isStored, long nowNanos) throws IOException {
-        isUsed = isStored;
+    /** Replaces the table with the output of {@link Frozen#writeTo} at a log time. The undo log must be empty. */
+    void readFrom(DataInputStream in, SnapshotFormat format, long nowNanos) throws IOException {
+        evictAll();
+        truncate(); // an earlier restore may have failed halfway
+        isUsed = format.hasKeys();
         limits = KeyLimits.INITIAL;
-        log = new ByteLog();
-        indexes = List.of();
-        oldest = new Position(0, 0);
-        oldestProtected = oldest;
-        appended = 0;
-        summed = 0;
-        if (!isStored) {
+        if (!isUsed) {
             return;
         }
         try {
-            limits = new KeyLimits(in.readLong(), in.readLong(), in.readLong());
-        } catch (IllegalArgumentException e) {
+            limits = format == SnapshotFormat.WITH_COMPACT_KEYS
+                    ? new KeyLimits(in.readLong(), in.readLong(), in.readLong(), in.readLong(), true)
+                    : new KeyLimits(in.readLong(), in.readLong(), in.readLong());
+            readRecords(in, in.readLong());
+            endProtection(nowNanos);
+        } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new IOException(e.getMessage(), e);
         }
-        long keys = in.readLong();
-        if (keys < 0) {
-            throw new IOException("corrupt table of idempotency keys: keys=" + keys);
+    }
+
+    private void readRecords(DataInputStream in, long size) throws IOException {
+        if (size < 0) {
+            throw new IOException("corrupt table of idempotency keys: size=" + size);
         }
-        while (appended < keys) {
-            appendRecord(record.readFrom(in));
+        if (!limits.isCompact()) {
+            for (long i = 0; i < size; i++) {
+                add(KeyRecord.readFixed(in));
+            }
+            return;
         }
-        endProtection(nowNanos);
+        byte[] buffer = new byte[SCAN_BYTES];
+        for (long left = size; left > 0; left -= buffer.length) {
+            int length = (int) Math.min(left, buffer.length);
+            in.readFully(buffer, 0, length);
+            log.append(buffer, 0, length);
+        }
+        for (KeyCodec cursor = new KeyCodec(log, SCAN_BYTES); end.address < log.end(); ) {
+            onAppended(cursor.load(end.address).decode(), cursor.nextAddress());
+        }
+    }
+
+    private void evictAll() {
+        oldest = end;
+        oldestProtected = end;
+        freeEvicted();
+    }
+
+    /** Frees the keys and their storage. The undo log must be empty. */
+    void close() {
+        evictAll();
+        log.close();
     }
 }

@@ -51,25 +51,27 @@ public final class Replica implements AutoCloseable {
      *
      * @param version the version of {@code machine}
      * @param versions creates the machines of other versions
+     * @param storage holds the idempotency keys, and is closed with the replica
      */
-    public Replica(StateMachine machine, int version, Versions versions, int outputBytesMax) {
-        this(new MachineSlot(machine, version, versions), outputBytesMax, new UndoLog(), null);
+    public Replica(StateMachine machine, int version, Versions versions, int outputBytesMax, KeyStorage storage) {
+        this(new MachineSlot(machine, version, versions), outputBytesMax, new UndoLog(), null, storage);
     }
 
     Replica(StateMachine machine, int outputBytesMax, UndoLog undo) {
-        this(new MachineSlot(machine, Versions.ANY, Versions.NONE), outputBytesMax, undo, null);
+        this(new MachineSlot(machine, Versions.ANY, Versions.NONE), outputBytesMax, undo, null, KeyStorage.HEAP);
     }
 
     Replica(StateMachine machine, int outputBytesMax, UndoLog undo, SessionTable sessions) {
-        this(new MachineSlot(machine, Versions.ANY, Versions.NONE), outputBytesMax, undo, sessions);
+        this(new MachineSlot(machine, Versions.ANY, Versions.NONE), outputBytesMax, undo, sessions, KeyStorage.HEAP);
     }
 
-    private Replica(MachineSlot slot, int outputBytesMax, UndoLog undo, @Nullable SessionTable sessions) {
+    private Replica(
+            MachineSlot slot, int outputBytesMax, UndoLog undo, @Nullable SessionTable sessions, KeyStorage storage) {
         this.slot = slot;
         this.undo = undo;
         this.timers = new TimerTable(undo);
         this.sessions = sessions == null ? new SessionTable(undo) : sessions;
-        this.keys = new KeyTable(undo);
+        this.keys = new KeyTable(undo, storage);
         this.output = new Output(outputBytesMax, timers);
         this.inputs =
                 new InputExecutor(slot, cursor, this.sessions, keys, timers, output, this::settings, this::dueDigest);
@@ -283,14 +285,16 @@ public final class Replica implements AutoCloseable {
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
         writePreamble(out);
-        freezeKeys().writeTo(out);
+        try (KeyTable.Frozen frozen = freezeKeys()) {
+            frozen.writeTo(out);
+        }
         slot.machine().writeSnapshot(out);
         out.flush();
     }
 
     /** Writes the part of a snapshot that precedes the idempotency keys and the state machine's part. */
     void writePreamble(DataOutputStream out) throws IOException {
-        SnapshotFormat format = SnapshotFormat.oldestFor(sessions.hasOwners(), keys.isUsed());
+        SnapshotFormat format = SnapshotFormat.oldestFor(sessions.hasOwners(), keys.isUsed(), keys.limits());
         format.writeTo(out);
         cursor.writeTo(out);
         out.writeLong(snapshotDigest());
@@ -343,7 +347,7 @@ public final class Replica implements AutoCloseable {
         settings = Settings.readFrom(in);
         sessions.readFrom(in, format);
         timers.readFrom(in);
-        keys.readFrom(in, format == SnapshotFormat.WITH_KEYS, cursor.timestampNanos());
+        keys.readFrom(in, format, cursor.timestampNanos());
         slot.machine().restoreSnapshot(in);
         if (in.read() >= 0) {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
@@ -355,6 +359,7 @@ public final class Replica implements AutoCloseable {
     @Override
     public void close() {
         undo.clear();
+        keys.close();
         slot.close();
     }
 

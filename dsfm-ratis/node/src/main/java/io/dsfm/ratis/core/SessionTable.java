@@ -333,7 +333,7 @@ class SessionTable {
 
     /** Serializes the table. Owners are included only if there has ever been one. */
     void writeTo(DataOutputStream out, SnapshotFormat format) throws IOException {
-        boolean withKeys = format == SnapshotFormat.WITH_KEYS;
+        boolean withKeys = format.hasKeys();
         if (withKeys) {
             out.writeBoolean(hasOwners);
         }
@@ -364,7 +364,7 @@ class SessionTable {
 
     /** Reads the output of {@link #writeTo}. */
     void readFrom(DataInputStream in, SnapshotFormat format) throws IOException {
-        boolean withKeys = format == SnapshotFormat.WITH_KEYS;
+        boolean withKeys = format.hasKeys();
         hasOwners = withKeys ? readFlag(in) : format == SnapshotFormat.WITH_OWNERS;
         byClient.clear();
         open.clear();

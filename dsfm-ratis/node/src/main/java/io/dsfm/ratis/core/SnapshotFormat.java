@@ -14,7 +14,9 @@ enum SnapshotFormat {
     /** Sessions have owners. */
     WITH_OWNERS(2),
     /** Has idempotency keys, and a flag for whether sessions have owners. */
-    WITH_KEYS(3);
+    WITH_KEYS(3),
+    /** The keys have a soft limit and a {@linkplain KeyCodec compact encoding}. */
+    WITH_COMPACT_KEYS(4);
 
     private final int number;
 
@@ -22,11 +24,15 @@ enum SnapshotFormat {
         this.number = number;
     }
 
-    static SnapshotFormat oldestFor(boolean hasOwners, boolean hasKeys) {
+    static SnapshotFormat oldestFor(boolean hasOwners, boolean hasKeys, KeyLimits limits) {
         if (hasKeys) {
-            return WITH_KEYS;
+            return limits.isCompact() ? WITH_COMPACT_KEYS : WITH_KEYS;
         }
         return hasOwners ? WITH_OWNERS : FIRST;
+    }
+
+    boolean hasKeys() {
+        return number >= WITH_KEYS.number;
     }
 
     void writeTo(DataOutputStream out) throws IOException {

@@ -1,4 +1,4 @@
-/** Keeps slow file system work off the request path. */
+/** Keeps slow file system work off the request path, and idempotency keys off the heap. */
 @NullMarked
 package io.dsfm.ratis.disk;
 

@@ -64,6 +64,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,6 +116,7 @@ final class NodeParts {
     private final Fatal fatal;
     private final SnapshotTransfers transfers;
     private final LogClock clock;
+    private final KeySupport compactKeySupport;
     private final Housekeeping housekeeping;
     private final List<StallWatch> stallWatches;
     private final GracefulShutdown gracefulShutdown;
@@ -189,15 +191,11 @@ final class NodeParts {
                 surroundings.epochNanos(),
                 System::nanoTime,
                 () -> view.progress().timestampNanos());
-        LeaderInputs leaderInputs = new LeaderInputs(settings(), keyLimits(), view, clock::now, System::nanoTime);
+        keySupport = keySupport(1, () -> view.progress().keys().isUsed());
+        compactKeySupport = keySupport(2, () -> view.progress().keys().limits().isCompact());
+        LeaderInputs leaderInputs = new LeaderInputs(settings(), this::keyLimits, view, clock::now, System::nanoTime);
         inputPath = new InputPath(
                 config.limits(), leaderInputs, log, view, System::nanoTime, leadership::refusal, metrics, fatal);
-        keySupport = new KeySupport(
-                directory,
-                peers.changes::othersAndNewcomer,
-                surroundings.network()::knowsKeys,
-                surroundings.network()::isConnected,
-                () -> view.progress().keys().isUsed());
 
         // Periodic tasks
         NodeTls tls = surroundings.tls();
@@ -262,9 +260,21 @@ final class NodeParts {
         return new Execution(instances, feed, release, alarm, stream, leadLimit, flushes, isCommitted);
     }
 
+    private KeySupport keySupport(int version, BooleanSupplier isUsed) {
+        return new KeySupport(
+                stored.directory(),
+                version,
+                peers.changes::othersAndNewcomer,
+                surroundings.network()::keysVersion,
+                surroundings.network()::isConnected,
+                isUsed);
+    }
+
     private KeyLimits keyLimits() {
         Idempotency keys = config.sessions().idempotency();
-        return new KeyLimits(keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes());
+        KeyLimits limits = new KeyLimits(
+                keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes(), keys.softMaxBytes(), true);
+        return compactKeySupport.isSupported() ? limits : limits.forOlderMembers();
     }
 
     private Settings settings() {
@@ -313,6 +323,7 @@ final class NodeParts {
         Runnable slowTasks = () -> {
             readiness.run();
             keySupport.remember();
+            compactKeySupport.remember();
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
                 stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
                 versions.run();

@@ -18,6 +18,9 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public interface PeerNetwork extends AutoCloseable {
 
+    /** This build's support for idempotency keys: 0 is none, 1 is snapshot format 3, and 2 is format 4. */
+    int KEYS_VERSION = 2;
+
     /** Sets what this node declares in the handshake, if the network has one. Called before {@link #start}. */
     default void introduce(Introduction node) {}
 
@@ -37,9 +40,9 @@ public interface PeerNetwork extends AutoCloseable {
         return Optional.of(true);
     }
 
-    /** Like {@link #knowsChanges}, for idempotency keys. */
-    default Optional<Boolean> knowsKeys(String node) {
-        return Optional.of(true);
+    /** Like {@link #knowsChanges}, for the node's {@link #KEYS_VERSION}. */
+    default Optional<Integer> keysVersion(String node) {
+        return Optional.of(KEYS_VERSION);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.RestoreFailure;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
@@ -55,7 +56,7 @@ final class VariantRun implements AutoCloseable {
     record Step(Outcome outcome, long digest, @Nullable Throwable cause) {}
 
     private Replica create(int version) {
-        Replica created = versions.replica(version, outputBytesMax);
+        Replica created = versions.replica(version, outputBytesMax, new KeyFile());
         created.digests(StateDigests.NONE); // the replay asks for the digests that it needs
         return created;
     }

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.ComparedVersions;
 import io.dsfm.ratis.node.upgrade.version.Findings;
@@ -73,6 +74,7 @@ public final class VersionReplay {
                 versions.earlier().create(),
                 versions.later()::create,
                 outputBytesMax,
+                new KeyFile(),
                 findings,
                 newKinds::put,
                 System::nanoTime)) {

@@ -96,6 +96,14 @@ final class InputBatchCodecTest {
     }
 
     @Test
+    void compactKeyLimitsHaveTheirOwnKind() {
+        byte[] bytes = encode(17, List.of(new Input.ChangeKeyLimits(new KeyLimits(5, 6, 8, 7, true))), new byte[0]);
+
+        assertThat(java.util.HexFormat.of().formatHex(bytes, InputBatchCodec.HEADER_BYTES, bytes.length))
+                .isEqualTo("0b" + "0000000000000005" + "0000000000000006" + "0000000000000008" + "0000000000000007");
+    }
+
+    @Test
     void anIdempotencyKeyStandsBeforeTheSender() {
         RequestKey key = RequestKey.of("alice", "k");
         Input limits = new Input.ChangeKeyLimits(new KeyLimits(5, 6, 7));

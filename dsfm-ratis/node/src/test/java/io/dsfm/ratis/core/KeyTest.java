@@ -6,7 +6,6 @@ import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -165,34 +164,6 @@ final class KeyTest {
     }
 
     @Test
-    void aRollbackDoesNotOverwriteWhatWasFrozen() throws IOException {
-        UndoLog undo = new UndoLog();
-        KeyTable table = new KeyTable(undo);
-        table.add(key(1), response(1, 10));
-        undo.mark(1);
-        table.onMarked();
-        table.add(key(2), response(2, 100_000));
-        KeyTable.Frozen frozen = table.freeze();
-        byte[] expected = bytes(frozen);
-
-        undo.revertTo(1);
-        table.add(key(3), response(2, 20));
-
-        assertThat(bytes(frozen)).isEqualTo(expected);
-        assertThat(List.of(key(1), key(2), key(3))).map(table::contains).containsExactly(true, false, true);
-    }
-
-    private static Response response(long sequence, int outputBytes) {
-        return new Response(sequence, sequence, sequence, 0, 0, 0, new byte[outputBytes]);
-    }
-
-    private static byte[] bytes(KeyTable.Frozen frozen) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        frozen.writeTo(new DataOutputStream(bytes));
-        return bytes.toByteArray();
-    }
-
-    @Test
     void exactlyTheAnnouncedInputsAreExecuted() {
         for (int seed = 0; seed < 20; seed++) {
             RandomLog log = new RandomLog(new Random(seed));
@@ -263,6 +234,28 @@ final class KeyTest {
                                 + "1be440eb34bf6a96c80d565b227ea3ba"
                                 + "69f8cc52206bdf08000000000000000200000000000000010000000000000009eb2d3644ebde4cfb0000000d"
                                 + "00000001000000000000000000");
+    }
+
+    @Test
+    void compactLimitsConvertExistingKeysToFormat4() throws IOException {
+        driver.open(1);
+        driver.advance(9);
+        submit(driver, 1, 1, KEY, Counters.echo(1));
+        assertThat(driver.replica.keyUsage().bytes()).isEqualTo(101);
+
+        driver.execute(new Batches().add(new Input.ChangeKeyLimits(new KeyLimits(5, 6, 8, 7, true))));
+
+        assertThat(driver.replica.keyUsage().bytes()).isEqualTo(65);
+        byte[] snapshot = driver.snapshot();
+        assertThat(HexFormat.of().formatHex(snapshot, 0, snapshot.length - Counters.KEYS * Long.BYTES))
+                .startsWith("00000004")
+                .endsWith(
+                        "0000000000000005000000000000000600000000000000080000000000000007" // the limits
+                                + "000000000000002a" + "25"
+                                + "ef76f71d" // the size of all records and of this one, and its checksum
+                                + "1be440eb34bf6a96c80d565b227ea3ba000000000000000969f8cc52206bdf08" + "0201370100");
+        Driver restored = new Driver(Driver.restored(new Counters.InTree(), snapshot));
+        assertThat(submit(restored, 1, 2, KEY, Counters.echo(1)).kind()).isEqualTo(OutcomeKind.KEY_REPEATED);
     }
 
     private static final class FreezableCounters extends Counters.InArray implements Freezable {

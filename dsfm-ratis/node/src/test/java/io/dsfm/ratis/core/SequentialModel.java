@@ -92,7 +92,7 @@ final class SequentialModel {
     private void expireKeys() {
         keys.values().removeIf(first -> first.timestampNanos() + keyLimits.retentionNanos() < nowNanos);
         for (RequestKey key : List.copyOf(keys.keySet())) {
-            if (keyBytes(first -> true) > keyLimits.bytesMax() && !isProtected(keys.get(key))) {
+            if (keyBytes(first -> true) > keyLimits.softBytesMax() && !isProtected(keys.get(key))) {
                 keys.remove(key);
             }
         }
@@ -105,7 +105,7 @@ final class SequentialModel {
     private long keyBytes(Predicate<ModelAnswer> counts) {
         return keys.values().stream()
                 .filter(counts)
-                .mapToLong(first -> 88 + first.bytes())
+                .mapToLong(first -> (keyLimits.isCompact() ? 52 : 88) + first.bytes())
                 .sum();
     }
 

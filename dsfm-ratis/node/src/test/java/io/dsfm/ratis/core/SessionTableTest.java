@@ -97,7 +97,7 @@ class SessionTableTest {
 
     private long readAnew() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        SnapshotFormat format = SnapshotFormat.oldestFor(table.hasOwners(), false);
+        SnapshotFormat format = SnapshotFormat.oldestFor(table.hasOwners(), false, KeyLimits.INITIAL);
         table.writeTo(new DataOutputStream(bytes), format);
         SessionTable other = new SessionTable(new UndoLog());
         other.readFrom(new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())), format);

@@ -89,7 +89,8 @@ final class VersionsTest {
     }
 
     private final Known versions = new Known();
-    private final Driver driver = new Driver(new Replica(versions.create(1), 1, versions, Driver.OUTPUT_BYTES_MAX));
+    private final Driver driver =
+            new Driver(new Replica(versions.create(1), 1, versions, Driver.OUTPUT_BYTES_MAX, KeyStorage.HEAP));
     private final long session = driver.open(CLIENT);
     private long number;
 
@@ -383,7 +384,7 @@ final class VersionsTest {
         activate(1, 2);
         add(5, 1);
         byte[] second = driver.snapshot();
-        Replica replica = new Replica(versions.create(1), 1, versions, Driver.OUTPUT_BYTES_MAX);
+        Replica replica = new Replica(versions.create(1), 1, versions, Driver.OUTPUT_BYTES_MAX, KeyStorage.HEAP);
 
         replica.restoreSnapshot(2, new ByteArrayInputStream(second));
         assertThat(replica.version()).isEqualTo(2);

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +87,76 @@ final class IdempotencyKeysTest {
             assertThat(group.status(leader).getMetricsMap())
                     .containsEntry("idempotency.keys", 2.0)
                     .containsEntry("idempotency.maxBytes", 65_536.0);
+        }
+    }
+
+    @Test
+    void keysOnDiskSurviveASnapshotInstallationALeaderChangeAndARestart() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain+other", "undoing", "plain")
+                .with(new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10))
+                .start()) {
+            group.lead("n1");
+            group.awaitCaughtUp();
+            group.stop("n3");
+            List<Result> first = submitMany(group);
+            for (String node : List.of("n1", "n2")) {
+                try (NodeClient admin = NodeClient.connect(
+                        group.config(node).self().clientAddress(), "test", null, TestGroup.TIMEOUT)) {
+                    admin.snapshot().join();
+                }
+                TestGroup.eventually(
+                        "the log is purged",
+                        () -> group.raftFiles(node, "current", "log_.*").size() <= 2);
+            }
+
+            group.start("n3");
+            group.digestsAt(first.size());
+            assertThat(group.raftFiles("n3", "sm", "snapshot.*")).isNotEmpty();
+            group.lead("n3");
+            assertAllSame(submitMany(group), first);
+
+            List.of("n1", "n2", "n3").forEach(group::stop);
+            group.startAllOf("n1", "n2", "n3");
+            assertAllSame(submitMany(group), first);
+            group.digestsAt(first.size());
+        }
+    }
+
+    /** The inputs fill several log segments, and the replies are too large to be written during a snapshot's pause. */
+    private static List<Result> submitMany(TestGroup group) {
+        try (GroupClient client = group.client()) {
+            return IntStream.range(0, 80)
+                    .mapToObj(i -> client.submit(
+                                    input(i % 2 == 0 ? "long " + (70_000 + i) : "x".repeat(8_000)),
+                                    KEY.withIdempotencyKey("key " + i))
+                            .join())
+                    .toList();
+        }
+    }
+
+    private static void assertAllSame(List<Result> retries, List<Result> first) {
+        for (int i = 0; i < first.size(); i++) {
+            assertThat(retries.get(i).sequence()).isEqualTo(first.get(i).sequence());
+            assertThat(retries.get(i).reply()).isEqualTo(first.get(i).reply());
+        }
+    }
+
+    @Test
+    void theLimitRisesOnlyWhenEveryMemberKeepsKeysOnDisk() throws Exception {
+        try (TestGroup group = new TestGroup(directory, "plain", "plain")) {
+            group.partition().withHeapKeys.addAll(List.of("n1", "n2"));
+            try (GroupClient client = group.start().client()) {
+                Result first = client.submit(input("one"), KEY).join();
+                group.digestsAt(1);
+                assertThat(group.status("n1").getMetricsMap()).containsEntry("idempotency.maxBytes", 0x1p26);
+
+                group.partition().withHeapKeys.clear();
+
+                assertSame(client.submit(input("one"), KEY).join(), first);
+                TestGroup.eventually(
+                        "the limit is 16 GiB",
+                        () -> group.status("n1").getMetricsOrThrow("idempotency.maxBytes") == 0x1p34);
+            }
         }
     }
 

@@ -38,6 +38,9 @@ final class Partition {
     private final Map<String, Around> surrounded = new ConcurrentHashMap<>();
     private final Set<String> unsure = ConcurrentHashMap.newKeySet();
     private final Set<String> earlier = ConcurrentHashMap.newKeySet();
+    /** The nodes that declare the first version of idempotency keys. */
+    final Set<String> withHeapKeys = ConcurrentHashMap.newKeySet();
+
     private final AtomicBoolean losesAnswer = new AtomicBoolean();
     private final List<InstallSnapshotResult> installed = new CopyOnWriteArrayList<>();
     private final Set<String> dead = ConcurrentHashMap.newKeySet();
@@ -248,8 +251,10 @@ final class Partition {
             }
 
             @Override
-            public Optional<Boolean> knowsKeys(String node) {
-                return earlier.contains(node) ? Optional.of(false) : network.knowsKeys(node);
+            public Optional<Integer> keysVersion(String node) {
+                return earlier.contains(node)
+                        ? Optional.of(0)
+                        : network.keysVersion(node).map(version -> withHeapKeys.contains(node) ? 1 : version);
             }
 
             @Override

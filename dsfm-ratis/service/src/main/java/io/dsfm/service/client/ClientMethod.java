@@ -3,6 +3,7 @@ package io.dsfm.service.client;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.GeneratedTypes;
 import java.lang.reflect.Method;
@@ -29,16 +30,17 @@ record ClientMethod(String name, boolean isQuery, Message response, boolean isAs
     static ClientMethod of(Method method, ServiceCodec codec) {
         MethodDescriptor rpc = rpc(method.getName(), codec);
         Class<?>[] parameters = method.getParameterTypes();
-        boolean hasDeadline = parameters.length == 2 && parameters[1] == Duration.class;
-        if ((parameters.length != 1 && !hasDeadline) || prototype(parameters[0], rpc.getInputType()) == null) {
-            throw new IllegalArgumentException(
-                    "must take " + rpc.getInputType().getName() + ", and optionally a Duration");
+        boolean isQuery = Schema.isQuery(rpc);
+        boolean hasOption = parameters.length == 2
+                && (parameters[1] == Duration.class || (parameters[1] == SubmitOptions.class && !isQuery));
+        if ((parameters.length != 1 && !hasOption) || prototype(parameters[0], rpc.getInputType()) == null) {
+            throw new IllegalArgumentException("must take " + rpc.getInputType().getName()
+                    + ", and optionally a Duration" + (isQuery ? "" : " or SubmitOptions"));
         }
         Type returned = method.getGenericReturnType();
         Type value = argumentOf(CompletionStage.class, argumentOf(CompletableFuture.class, returned));
         Type reply = argumentOf(Executed.class, value);
         Message response = prototype(reply, rpc.getOutputType());
-        boolean isQuery = Schema.isQuery(rpc);
         if (response == null || (isQuery && !reply.equals(value))) {
             String type = rpc.getOutputType().getName();
             throw new IllegalArgumentException("must return " + type + (isQuery ? "" : " or Executed<" + type + ">")

@@ -3,6 +3,7 @@ package io.dsfm.service.client;
 import com.google.protobuf.Message;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.InvocationHandler;
@@ -37,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Declare only the methods that you need. Each has the name of an rpc, optionally followed by {@code Async}. It takes the
- * request and optionally a deadline. It returns the response or, for a command, an {@link Executed}, either directly or in
- * a {@link CompletableFuture}.
+ * request and optionally a deadline. A command may take {@link SubmitOptions} instead, which can carry an idempotency key.
+ * It returns the response or, for a command, an {@link Executed}, either directly or in a {@link CompletableFuture}.
  *
  * <p>A command is one {@link GroupClient#submit}, so it is executed exactly once, in order, and takes one request number. A
  * query is one {@link GroupClient#query}. Cancelling a future does not withdraw the request.
@@ -133,8 +134,16 @@ public final class ServiceClient {
             throw new IllegalStateException("a blocking call in a future's callback would deadlock the client: method="
                     + rpc.name() + "; declare it to return a CompletableFuture");
         }
-        byte[] bytes = codec.encode(rpc.name(), (Message) Objects.requireNonNull(arguments[0], "request"));
-        Duration deadline = arguments.length > 1 ? (Duration) Objects.requireNonNull(arguments[1], "deadline") : null;
+        Message request = (Message) Objects.requireNonNull(arguments[0], "request");
+        if (arguments.length > 1 && arguments[1] instanceof SubmitOptions options) {
+            return finish(
+                    rpc,
+                    client.submit(codec.encodeCanonical(rpc.name(), request), options),
+                    result -> decode(rpc, result));
+        }
+        byte[] bytes = codec.encode(rpc.name(), request);
+        Duration deadline =
+                arguments.length > 1 ? (Duration) Objects.requireNonNull(arguments[1], "deadline or options") : null;
         if (rpc.isQuery()) {
             return finish(
                     rpc,

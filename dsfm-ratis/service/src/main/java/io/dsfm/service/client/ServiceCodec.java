@@ -10,6 +10,7 @@ import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.schema.Schema;
+import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.GeneratedTypes;
 import io.dsfm.service.wire.Reply;
@@ -87,6 +88,15 @@ public final class ServiceCodec {
     public byte[] encode(String method, Message request) {
         requireType(method(method).getInputType(), request, "request", method);
         return new Envelope(method, request.toByteArray()).encode();
+    }
+
+    /** Encodes as the API port does, so that equal requests match under an idempotency key. */
+    byte[] encodeCanonical(String method, Message request) {
+        try {
+            return new Envelope(method, Canonical.request(request, request.toByteArray())).encode();
+        } catch (Rejection e) {
+            return encode(method, request); // the service rejects it in the usual way
+        }
     }
 
     /**

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run.sh",
         description = "Measures a ledger on the service library.",
-        subcommands = {Throughput.class, SnapshotPause.class, GrpcComparison.class},
+        subcommands = {Throughput.class, SnapshotPause.class, GrpcComparison.class, KeyRetention.class},
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         scope = CommandLine.ScopeType.INHERIT)

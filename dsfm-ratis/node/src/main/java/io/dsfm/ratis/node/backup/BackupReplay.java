@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.node.backup.RestoreException.Kind;
 import io.dsfm.ratis.node.backup.format.BackupEntry;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
@@ -50,7 +51,7 @@ final class BackupReplay implements AutoCloseable {
         this.until = until;
         this.replica = new ProviderVersions(
                         Stream.concat(Stream.of(provider), others.stream()).toList())
-                .replica(backup.header().origin().specificationVersion(), OUTPUT_BYTES_MAX);
+                .replica(backup.header().origin().specificationVersion(), OUTPUT_BYTES_MAX, new KeyFile());
         replica.digests(StateDigests.NONE);
     }
 

@@ -7,6 +7,7 @@ import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.release.Released;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Decides what the leader itself puts into an entry: the timestamp, changed settings, due timers and checkpoints.
@@ -18,7 +19,7 @@ public final class LeaderInputs {
     private static final long CHECKPOINT_NANOS = 50_000_000L;
 
     private final Settings settings;
-    private final KeyLimits keyLimits;
+    private final Supplier<KeyLimits> keyLimits;
     private final ExecutionView execution;
     private final LongSupplier logTime;
     private final LongSupplier nanoClock;
@@ -37,7 +38,7 @@ public final class LeaderInputs {
      */
     public LeaderInputs(
             Settings settings,
-            KeyLimits keyLimits,
+            Supplier<KeyLimits> keyLimits,
             ExecutionView execution,
             LongSupplier logTime,
             LongSupplier nanoClock) {
@@ -74,9 +75,9 @@ public final class LeaderInputs {
     void addKeyLimits(List<Input> own, boolean entryHasKey) {
         Progress reached = execution.progress();
         if ((entryHasKey || reached.keys().isUsed())
-                && !reached.keys().limits().equals(keyLimits)
+                && !reached.keys().limits().equals(keyLimits.get())
                 && keyLimitsChange.tryBegin(reached.index())) {
-            own.add(new Input.ChangeKeyLimits(keyLimits));
+            own.add(new Input.ChangeKeyLimits(keyLimits.get()));
         }
     }
 

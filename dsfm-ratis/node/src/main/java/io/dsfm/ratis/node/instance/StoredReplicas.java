@@ -27,7 +27,7 @@ public record StoredReplicas(
     @Override
     public Replica create() {
         Replica replica = new ProviderVersions(List.of(provider), build -> machine())
-                .replica(provider.specificationVersion(), outputBytesMax);
+                .replica(provider.specificationVersion(), outputBytesMax, store.newKeyFile());
         replica.digests(StateDigests.NONE); // until an instance attaches it
         return replica;
     }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines whether every member can read idempotency keys. An older member would stop at the first key in the log.
+ * Determines whether every member can read a version of idempotency keys. An older member would stop at it in the log.
  *
  * <p>A member declares its support in the handshake. A file remembers that across restarts of this node, so that a member
  * that is merely down does not block the first key. Once the log has a key, the members no longer matter.
@@ -34,8 +34,10 @@ public final class KeySupport {
     private static final String COMMENT = "# The members that supported idempotency keys when they last connected.\n";
 
     private final Path directory;
+    private final int version;
+    private final String file;
     private final Supplier<List<String>> others;
-    private final Function<String, Optional<Boolean>> declared;
+    private final Function<String, Optional<Integer>> declared;
     private final Predicate<String> isConnected;
     private final BooleanSupplier isUsed;
     private volatile Set<String> remembered;
@@ -44,27 +46,30 @@ public final class KeySupport {
      * Reads the file, if there is one.
      *
      * @param others the other members, including one that is being added
-     * @param declared whether a node's last handshake declared support; empty if there was none since this node started
+     * @param declared the version in a node's last handshake; empty if there was none since this node started
      * @param isConnected whether the link to a node is up
-     * @param isUsed whether the log already has keys
+     * @param isUsed whether the log already has this version
      */
     public KeySupport(
             Path directory,
+            int version,
             Supplier<List<String>> others,
-            Function<String, Optional<Boolean>> declared,
+            Function<String, Optional<Integer>> declared,
             Predicate<String> isConnected,
             BooleanSupplier isUsed) {
         this.directory = directory;
+        this.version = version;
+        this.file = version == 1 ? FILE : FILE + "-" + version;
         this.others = others;
         this.declared = declared;
         this.isConnected = isConnected;
         this.isUsed = isUsed;
-        this.remembered = read(directory);
+        this.remembered = read(directory.resolve(file));
     }
 
-    private static Set<String> read(Path directory) {
+    private static Set<String> read(Path file) {
         try {
-            return Files.readAllLines(directory.resolve(FILE), UTF_8).stream()
+            return Files.readAllLines(file, UTF_8).stream()
                     .filter(line -> !line.startsWith("#"))
                     .collect(Collectors.toUnmodifiableSet());
         } catch (IOException e) {
@@ -72,8 +77,8 @@ public final class KeySupport {
         }
     }
 
-    /** Whether the leader may write a key to the log. */
-    boolean isSupported() {
+    /** Whether the leader may write this version to the log. */
+    public boolean isSupported() {
         return isUsed.getAsBoolean() || others.get().stream().allMatch(this::supports);
     }
 
@@ -86,7 +91,7 @@ public final class KeySupport {
             if (supports(node)) {
                 continue;
             }
-            if (declared.apply(node).equals(Optional.of(false))) {
+            if (declared.apply(node).orElse(version) < version) {
                 return node
                         + " runs an earlier version of dsfm that does not support idempotency keys: upgrade it first";
             }
@@ -99,7 +104,7 @@ public final class KeySupport {
     }
 
     private boolean supports(String node) {
-        return declared.apply(node).orElse(remembered.contains(node));
+        return declared.apply(node).map(known -> known >= version).orElse(remembered.contains(node));
     }
 
     /** Rewrites the file if a handshake or a membership change has outdated it. */
@@ -112,11 +117,11 @@ public final class KeySupport {
         String text =
                 COMMENT + supporting.stream().sorted().map(node -> node + "\n").collect(Collectors.joining());
         try {
-            DurableFile.write(directory, FILE, text.getBytes(UTF_8));
+            DurableFile.write(directory, file, text.getBytes(UTF_8));
         } catch (IOException e) {
             LOG.warn(
                     "cannot record which members support idempotency keys: file={}, {}",
-                    directory.resolve(FILE),
+                    directory.resolve(file),
                     e.toString());
         }
     }

@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.disk.DeferredDeletion;
+import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.storage.IncomingSnapshots;
 import io.dsfm.ratis.raft.storage.InterruptedInstallation;
@@ -293,6 +294,11 @@ public final class SnapshotStore {
     /** Returns the newest snapshot, or null. */
     public @Nullable SnapshotHandle latest() {
         return latest;
+    }
+
+    /** Returns scratch space for the idempotency keys of one replica. */
+    public KeyFile newKeyFile() {
+        return new KeyFile(directory.temporary());
     }
 
     public RaftDirectory directory() {

@@ -42,7 +42,7 @@ public final class WriteControl {
     }
 
     /** Returns an unbuffered stream to the file, which the caller keeps ownership of. */
-    OutputStream to(FileChannel file) {
+    public OutputStream to(FileChannel file) {
         return new OutputStream() {
             @Override
             public void write(int value) throws IOException {

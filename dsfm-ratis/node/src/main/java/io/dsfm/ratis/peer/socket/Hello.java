@@ -3,6 +3,7 @@ package io.dsfm.ratis.peer.socket;
 import io.dsfm.ratis.peer.Claim;
 import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.wire.ProtocolRange;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -24,7 +25,7 @@ import java.io.UncheckedIOException;
  * @param knowsChanges whether it supports membership changes
  * @param addresses its addresses for clients
  * @param claim how firmly its group claims the receiver
- * @param knowsKeys whether it supports idempotency keys
+ * @param keysVersion see {@link PeerNetwork#KEYS_VERSION}; version 1 reads this byte as a boolean
  */
 record Hello(
         String group,
@@ -37,7 +38,7 @@ record Hello(
         boolean knowsChanges,
         ClientAddresses addresses,
         Claim claim,
-        boolean knowsKeys) {
+        int keysVersion) {
 
     /** An omitted value, which matches any other. */
     static final String UNKNOWN = "";
@@ -65,7 +66,7 @@ record Hello(
                 false,
                 ClientAddresses.UNKNOWN,
                 Claim.IMPLIED,
-                false);
+                0);
     }
 
     /** The hello of a node that sends no {@link Introduction}. */
@@ -85,7 +86,7 @@ record Hello(
                 knowsChanges,
                 own,
                 claim,
-                knowsKeys);
+                keysVersion);
     }
 
     byte[] encode() {
@@ -108,7 +109,7 @@ record Hello(
             out.writeUTF(addresses.external());
             out.writeLong(claim.sinceMillis());
             out.writeBoolean(claim.hasLeader());
-            out.writeBoolean(knowsKeys);
+            out.writeByte(keysVersion);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -141,7 +142,7 @@ record Hello(
         ClientAddresses addresses =
                 in.available() > 0 ? new ClientAddresses(in.readUTF(), in.readUTF()) : ClientAddresses.UNKNOWN;
         Claim claim = in.available() > 0 ? new Claim(in.readLong(), in.readBoolean()) : Claim.IMPLIED;
-        boolean knowsKeys = in.available() > 0 && in.readBoolean();
+        int keysVersion = in.available() > 0 ? in.readUnsignedByte() : 0;
         return new Hello(
                 group,
                 from,
@@ -153,7 +154,7 @@ record Hello(
                 knowsChanges,
                 addresses,
                 claim,
-                knowsKeys);
+                keysVersion);
     }
 
     private static IOException unknown(int magic, ProtocolRange spoken) {

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peer.socket;
 
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.peer.PeerReceiver;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -85,6 +86,6 @@ record HelloCheck(
                 true,
                 address.addresses(),
                 self.claims().claimOn(address.to()),
-                true);
+                PeerNetwork.KEYS_VERSION);
     }
 }

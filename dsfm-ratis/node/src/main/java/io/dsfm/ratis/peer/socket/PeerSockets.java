@@ -78,7 +78,7 @@ public final class PeerSockets implements PeerNetwork {
     /** Whether each peer supports membership changes, according to its hello. */
     private final Map<String, Boolean> supportsChanges = new ConcurrentHashMap<>();
     /** Whether each peer supports idempotency keys, according to its hello. */
-    private final Map<String, Boolean> supportsKeys = new ConcurrentHashMap<>();
+    private final Map<String, Integer> keysVersions = new ConcurrentHashMap<>();
 
     /**
      * Creates the network, which is inactive until started.
@@ -166,7 +166,7 @@ public final class PeerSockets implements PeerNetwork {
     private void onWelcome(Hello hello, AcceptedPeer peer) {
         String from = hello.from();
         supportsChanges.put(from, hello.knowsChanges());
-        supportsKeys.put(from, hello.knowsKeys());
+        keysVersions.put(from, hello.keysVersion());
         declared.put(from, hello.addresses());
         firstCallers.onWelcome(peer.channel());
         if (hello.knowsChanges()) {
@@ -191,8 +191,8 @@ public final class PeerSockets implements PeerNetwork {
     }
 
     @Override
-    public Optional<Boolean> knowsKeys(String node) {
-        return Optional.ofNullable(supportsKeys.get(node));
+    public Optional<Integer> keysVersion(String node) {
+        return Optional.ofNullable(keysVersions.get(node));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.core.sim;
 
+import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.Arbiter;
 import io.dsfm.ratis.core.ArbiterEffects;
 import io.dsfm.ratis.core.CoverTracker;
@@ -197,7 +198,7 @@ public class Rules {
                         machine,
                         SimVersions.FIRST,
                         new SimVersions(this, node, machine instanceof SimMachine.Reverting),
-                        1 << 10)
+                        1 << 10, KeyStorage.HEAP)
                 : replica(machine);
     }
 

@@ -507,7 +507,7 @@ final class InputPathTest implements LogWriter {
         };
         return new InputPath(
                 limits,
-                new LeaderInputs(Settings.INITIAL, keyLimits, view, () -> logTime, () -> nanos),
+                new LeaderInputs(Settings.INITIAL, () -> keyLimits, view, () -> logTime, () -> nanos),
                 this,
                 view,
                 () -> nanos,

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** When the leader may write the first idempotency key. */
 final class KeySupportTest {
 
-    private final Map<String, Boolean> declared = new HashMap<>(Map.of("n2", true));
+    private final Map<String, Integer> declared = new HashMap<>(Map.of("n2", 1));
     private final Set<String> connected = new HashSet<>();
     private boolean isUsed;
 
@@ -23,8 +23,13 @@ final class KeySupportTest {
     private Path directory;
 
     private KeySupport start() {
+        return start(1);
+    }
+
+    private KeySupport start(int version) {
         return new KeySupport(
                 directory,
+                version,
                 () -> List.of("n2", "n3"),
                 node -> Optional.ofNullable(declared.get(node)),
                 connected::contains,
@@ -50,19 +55,32 @@ final class KeySupportTest {
 
     @Test
     void aMemberThatIsDownIsRememberedAcrossARestartUntilItIsDowngraded() {
-        declared.put("n3", true);
+        declared.put("n3", 1);
         start().remember();
         declared.clear();
 
         KeySupport restarted = start();
         assertThat(restarted.isSupported()).isTrue();
 
-        declared.put("n3", false);
+        declared.put("n3", 0);
         assertThat(restarted.isSupported()).isFalse();
         assertThat(restarted.refusal()).startsWith("n3 runs an earlier version");
         restarted.remember();
         declared.clear();
         assertThat(start().isSupported()).isFalse();
+    }
+
+    @Test
+    void eachVersionWaitsForAllMembersAndIsRememberedSeparately() {
+        declared.putAll(Map.of("n2", 2, "n3", 1));
+        start(2).remember();
+        start(1).remember();
+        declared.clear();
+
+        assertThat(start(1).isSupported()).isTrue();
+        assertThat(start(2).isSupported()).isFalse();
+        declared.put("n3", 2);
+        assertThat(start(2).isSupported()).isTrue();
     }
 
     @Test

@@ -76,19 +76,17 @@ final class AcceptedPeerTest {
 
     @Test
     void aHelloThatEndsWithTheClaimIsOneOfANodeWithoutIdempotencyKeys() throws Exception {
-        byte[] today = new Hello(
-                        "g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, true)
+        byte[] today = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, 2)
                 .encode();
 
-        assertThat(Hello.decode(today).knowsKeys()).isTrue();
-        assertThat(Hello.decode(cut(today, 1)).knowsKeys()).isFalse();
+        assertThat(Hello.decode(today).keysVersion()).isEqualTo(2);
+        assertThat(Hello.decode(cut(today, 1)).keysVersion()).isZero();
     }
 
     /** Which speaks today's protocol too, and has more to say. */
     @Test
     void welcomesANodeOfTheNextRelease() throws Exception {
-        Hello hello =
-                new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, true);
+        Hello hello = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, 2);
         byte[] today = hello.encode();
         byte[] next = Arrays.copyOf(today, today.length + 10);
         next[today.length - LATEST_FIELDS_BYTES - 1] = 2;

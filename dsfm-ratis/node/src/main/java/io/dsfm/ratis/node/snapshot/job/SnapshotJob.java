@@ -1,5 +1,9 @@
 package io.dsfm.ratis.node.snapshot.job;
 
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.FrozenReplica;
 import io.dsfm.ratis.core.Replica;
@@ -12,7 +16,12 @@ import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.snapshot.WriteControl;
 import io.dsfm.ratis.proto.CommandProgress;
 import io.dsfm.ratis.thread.Daemons;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -140,14 +149,36 @@ final class SnapshotJob {
         try {
             Instance instance = awaitExecuted(execution::leastAdvanced);
             Frozen frozen = call(instance, replica -> freeze(instance, replica, COPY_BYTES_MAX_IN_TURN));
-            if (frozen == null) {
-                return call(instance, replica -> write(origin(instance, replica), replica::writeSnapshot));
+            if (frozen != null || instance.progress().keys().bytes() <= COPY_BYTES_MAX) {
+                return writeInTurn(instance, frozen);
             }
-            isPausing = false;
-            return write(instance, frozen);
+            Path file = Files.createTempFile(store.directory().temporary(), "state", ".tmp");
+            try (FileChannel spool = FileChannel.open(file, READ, WRITE, DELETE_ON_CLOSE)) {
+                return writeInTurn(instance, call(instance, replica -> spool(instance, replica, spool)));
+            }
         } finally {
             isPausing = false;
         }
+    }
+
+    private Draft writeInTurn(Instance instance, @Nullable Frozen frozen) throws IOException {
+        if (frozen == null) {
+            return call(instance, replica -> write(origin(instance, replica), replica::writeSnapshot));
+        }
+        isPausing = false;
+        return write(instance, frozen);
+    }
+
+    /** Writes only the state machine's part, so that the pause does not grow with the idempotency keys. */
+    private @Nullable Frozen spool(Instance instance, Replica replica, FileChannel spool) throws IOException {
+        Origin origin = origin(instance, replica);
+        FrozenReplica state = FrozenReplica.of(replica, COPY_BYTES_MAX_IN_TURN, () -> {
+            var out = new BufferedOutputStream(control.to(spool));
+            replica.machine().writeSnapshot(out);
+            out.flush();
+            return target -> Channels.newInputStream(spool.position(0)).transferTo(target);
+        });
+        return state == null ? null : new Frozen(origin, state, Thread.currentThread());
     }
 
     /** The point at which an instance's state was captured. */

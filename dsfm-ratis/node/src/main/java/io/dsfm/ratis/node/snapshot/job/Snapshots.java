@@ -107,7 +107,8 @@ public final class Snapshots {
     public void onCommitted(int sizeBytes) {
         long entries = entriesSince.incrementAndGet();
         long bytes = bytesSince.addAndGet(sizeBytes);
-        if (entries >= policy.everyEntries() || bytes >= everyBytes(policy.everyBytes(), lastSizeBytes)) {
+        if (entries >= policy.everyEntries() && entries >= entriesForKeys()
+                || bytes >= everyBytes(policy.everyBytes(), lastSizeBytes)) {
             // A follower's snapshot from the second half of the interval saves writing another.
             onDue(execution.feed().committed().index() - entries / 2);
         }
@@ -118,6 +119,11 @@ public final class Snapshots {
             CompletableFuture<Taken> unused = need(Math.max(0, index));
             resetInterval();
         }
+    }
+
+    /** Each snapshot rewrites all idempotency keys. The limit bounds the replay, and the heap for the log's index. */
+    private long entriesForKeys() {
+        return Math.min(execution.mostAdvanced().progress().keys().keys() / 4, 8L * policy.everyEntries());
     }
 
     /** The log bytes between snapshots. The interval grows with the last snapshot's size, up to a limit. */

@@ -163,7 +163,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     public Replica create() {
         closeLatest(); // first, so that two states never compete for memory
         int version = current;
-        Replica replica = new Replica(create(version), version, this, outputBytesMax);
+        Replica replica = new Replica(create(version), version, this, outputBytesMax, snapshots.newKeyFile());
         replica.digests(digests);
         latest = replica;
         return replica;

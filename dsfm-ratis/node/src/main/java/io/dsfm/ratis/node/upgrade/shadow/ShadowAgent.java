@@ -248,6 +248,9 @@ public final class ShadowAgent {
 
     private void dispose() {
         List<MachineFactory> used = factories();
+        if (running != null) {
+            running.replica().close(); // frees its keys
+        }
         running = null;
         earlier = null;
         later = null;
@@ -275,6 +278,7 @@ public final class ShadowAgent {
                 ofGroup.create(),
                 own::create,
                 setup.outputBytesMax(),
+                store.newKeyFile(),
                 findings,
                 (kind, recording) -> search.offer(setup, findings, kind, recording),
                 System::nanoTime);

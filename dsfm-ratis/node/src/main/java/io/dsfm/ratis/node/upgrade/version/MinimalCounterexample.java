@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.upgrade.version;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.testkit.Recording;
 import java.time.Duration;
@@ -78,6 +79,7 @@ public record MinimalCounterexample(ComparedVersions versions, int outputBytesMa
                 versions.earlier().create(),
                 versions.later()::create,
                 outputBytesMax,
+                KeyStorage.HEAP,
                 new Findings(versions),
                 (name, steps) -> found.add(name),
                 System::nanoTime);

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.upgrade.version;
 
+import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
@@ -42,8 +43,8 @@ public final class ProviderVersions implements Versions {
      *
      * @throws VersionException if no build executes it
      */
-    public Replica replica(int version, int outputBytesMax) {
-        Replica replica = new Replica(create(version), version, this, outputBytesMax);
+    public Replica replica(int version, int outputBytesMax, KeyStorage keys) {
+        Replica replica = new Replica(create(version), version, this, outputBytesMax, keys);
         current = version;
         return replica;
     }

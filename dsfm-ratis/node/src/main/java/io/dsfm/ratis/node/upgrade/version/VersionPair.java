@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.upgrade.version;
 
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
@@ -73,6 +74,7 @@ public final class VersionPair implements AutoCloseable {
             StateMachine earlier,
             Supplier<StateMachine> later,
             int outputBytesMax,
+            KeyStorage keys,
             Findings findings,
             BiConsumer<String, List<String>> newKinds,
             LongSupplier nanoClock) {
@@ -81,7 +83,7 @@ public final class VersionPair implements AutoCloseable {
                 Builds.at(versions.earlierVersion(), versions.earlier(), earlier),
                 versions.laterVersion(),
                 outputBytesMax);
-        this.replica = new Replica(machine, versions.earlierVersion(), new NoVersionChanges(), outputBytesMax);
+        this.replica = new Replica(machine, versions.earlierVersion(), new NoVersionChanges(), outputBytesMax, keys);
         replica.digests(StateDigests.NONE);
         this.later = later;
         this.findings = findings;
@@ -206,6 +208,7 @@ public final class VersionPair implements AutoCloseable {
     public void close() {
         dropLater();
         Machines.close(machine.first());
+        replica.close();
     }
 
     private void onOutcome(Outcome outcome) {

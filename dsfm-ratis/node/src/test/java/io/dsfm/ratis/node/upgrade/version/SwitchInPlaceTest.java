@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.jar.VariantJar;
@@ -40,7 +41,7 @@ final class SwitchInPlaceTest {
         private final AtomicLong session = new AtomicLong();
 
         Log(StateMachineProvider... builds) {
-            replica = new ProviderVersions(List.of(builds)).replica(1, 1 << 10);
+            replica = new ProviderVersions(List.of(builds)).replica(1, 1 << 10, KeyStorage.HEAP);
             append(new Input.Running(1)).append(new Input.OpenSession(7, 1)).pay();
         }
 

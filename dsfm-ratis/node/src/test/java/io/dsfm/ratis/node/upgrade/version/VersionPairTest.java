@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.jar.LedgerRelease;
@@ -58,6 +59,7 @@ final class VersionPairTest {
                 versions.earlier().create(),
                 versions.later()::create,
                 OUTPUT_BYTES,
+                KeyStorage.HEAP,
                 findings,
                 newKinds::put,
                 () -> nowNanos);
@@ -207,8 +209,8 @@ final class VersionPairTest {
         ComparedVersions versions = versions("");
         for (int said : List.of(1, 2)) {
             index = 0;
-            Replica replica =
-                    new ProviderVersions(List.of(versions.earlier(), versions.later())).replica(1, OUTPUT_BYTES);
+            Replica replica = new ProviderVersions(List.of(versions.earlier(), versions.later()))
+                    .replica(1, OUTPUT_BYTES, KeyStorage.HEAP);
 
             replica.execute(batch(new Input.Activate(1, 2), ""), outcome -> {});
             replica.execute(batch(new Input.Running(said), ""), outcome -> {});

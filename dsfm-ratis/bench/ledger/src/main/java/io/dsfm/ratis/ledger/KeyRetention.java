@@ -1,0 +1,128 @@
+package io.dsfm.ratis.ledger;
+
+import io.dsfm.ratis.config.Idempotency;
+import io.dsfm.ratis.core.FrozenReplica;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyLimits;
+import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.disk.KeyFile;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.service.Services;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Executes keyed transfers on one replica in accelerated log time, restores its snapshot, and retries old keys. */
+@Command(name = "keys", description = "Measures the cost of retaining idempotency keys.")
+final class KeyRetention implements Callable<Integer> {
+
+    @Mixin
+    LedgerBench.Common common;
+
+    @Option(names = "--rate", defaultValue = "1000", description = "Transfers per second of log time.")
+    int perSecond;
+
+    @Option(names = "--minutes", defaultValue = "1500", description = "Minutes of log time.")
+    int minutes;
+
+    @Option(names = "--min-retention", defaultValue = "1440", description = "In minutes.")
+    int retentionMinutes;
+
+    private final List<byte[]> transfers =
+            List.of(Requests.TABLES.transfer(1, 2, 500), Requests.TABLES.transfer(2, 1, 500));
+    private long number;
+    private long nowNanos;
+
+    @Override
+    public Integer call() throws Exception {
+        common.requirePositiveOptions();
+        long count = 60L * minutes * perSecond;
+        long nanos = Duration.ofMinutes(retentionMinutes).toNanos();
+        var limits =
+                new KeyLimits(nanos, nanos, Idempotency.DEFAULT.maxBytes(), Idempotency.DEFAULT.softMaxBytes(), true);
+        var identity = new SnapshotFile.Identity("bench", "ledger", 1);
+        Path file = LedgerBench.scratchDirectory().resolve("snapshot");
+        try (Replica replica = replica()) {
+            List<Input> first = List.of(new Input.ChangeKeyLimits(limits), new Input.OpenSession(1, 1));
+            replica.execute(InputBatch.of(1, 1, 0, first, new byte[0]), outcome -> {});
+            submit(replica, -1, OutcomeKind.EXECUTED);
+            for (long tenth = 1, key = 0; tenth <= 10; tenth++) {
+                long start = System.nanoTime();
+                for (; key < count * tenth / 10; key++) {
+                    nowNanos += 1_000_000_000L / perSecond;
+                    submit(replica, key, OutcomeKind.EXECUTED);
+                }
+                report(replica, count / 10 + " transfers", start);
+            }
+            long start = System.nanoTime();
+            FrozenReplica frozen = Objects.requireNonNull(FrozenReplica.of(replica, Integer.MAX_VALUE));
+            report(replica, "snapshot pause", start);
+            SnapshotFile.write(file, identity, frozen::writeSnapshot);
+            frozen.release();
+            report(replica, "snapshot of " + Files.size(file) + " bytes", start);
+        }
+        try (Replica replica = replica()) {
+            long start = System.nanoTime();
+            SnapshotFile.read(file, identity, (version, in) -> replica.restoreSnapshot(in));
+            report(replica, "restore", start);
+            long retained = Math.min(count, 60L * retentionMinutes * perSecond);
+            start = System.nanoTime();
+            for (int i = 0; i < 10_000; i++) {
+                submit(replica, count - retained + retained * i / 10_000, OutcomeKind.KEY_REPEATED);
+            }
+            report(replica, "10000 retries of all ages", start);
+        }
+        return 0;
+    }
+
+    private static Replica replica() {
+        var machine = Services.variant(TableLedger.class, "heap").create();
+        return new Replica(machine, Versions.ANY, Versions.NONE, 1 << 20, new KeyFile(LedgerBench.scratchDirectory()));
+    }
+
+    /** Executes one entry speculatively, as a node does. Key -1 opens the accounts. */
+    private void submit(Replica replica, long key, OutcomeKind expected) {
+        byte[] bytes = key < 0 ? Requests.TABLES.open() : transfers.get((int) (key % 2));
+        Input input = new Input.Submit(
+                1,
+                1,
+                ++number,
+                number - 1,
+                false,
+                0,
+                bytes.length,
+                ReleaseLevel.LOCAL,
+                Owner.NONE,
+                new RequestKey(0, key));
+        replica.forgetBefore(replica.lastIndex());
+        replica.mark();
+        replica.execute(InputBatch.of(1, replica.lastIndex() + 1, nowNanos, List.of(input), bytes), outcome -> {
+            if (outcome.kind() != expected
+                    || Objects.requireNonNull(outcome.response()).sequence() != key + 2) {
+                throw new IllegalStateException("wrong outcome: key=" + key + ", " + outcome);
+            }
+        });
+    }
+
+    private void report(Replica replica, String step, long startNanos) {
+        double millis = (System.nanoTime() - startNanos) / 1e6;
+        System.gc();
+        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
+        var keys = replica.keyUsage();
+        String format = "%s: %,.1f ms, keys=%,d, bytes=%,d, heapMiB=%d%n";
+        common.out().printf(format, step, millis, keys.keys(), keys.bytes(), heap);
+    }
+}

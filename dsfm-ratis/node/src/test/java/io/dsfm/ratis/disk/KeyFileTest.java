@@ -1,0 +1,57 @@
+package io.dsfm.ratis.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dsfm.ratis.core.KeyStorage.Chunk;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The scratch file of idempotency keys. */
+final class KeyFileTest {
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void chunksMoveToAnUnlinkedFileWhoseSlotsAreReused() {
+        KeyFile file = new KeyFile(directory, Runnable::run);
+        Chunk first = store(file, 1);
+        Chunk second = store(file, 2);
+        first.free();
+        Chunk third = store(file, 3);
+
+        Thread.currentThread().interrupt();
+        int[] values = {read(first), read(second), read(third)};
+        assertThat(Thread.interrupted()).isTrue();
+
+        assertThat(values).containsExactly(3, 2, 3);
+        assertThat(directory).isEmptyDirectory();
+        file.close();
+        assertThatThrownBy(() -> read(second)).hasMessageContaining("cannot read idempotency keys");
+    }
+
+    @Test
+    void aChunkIsReadableBeforeItsWriteAndAfterAFailedOne() {
+        ArrayDeque<Runnable> writes = new ArrayDeque<>();
+        Chunk chunk = store(new KeyFile(directory.resolve("missing"), writes::add), 7);
+
+        assertThat(read(chunk)).isEqualTo(7);
+        writes.remove().run();
+        assertThat(read(chunk)).isEqualTo(7);
+    }
+
+    private static Chunk store(KeyFile file, int value) {
+        byte[] bytes = new byte[file.chunkBytes()];
+        bytes[100] = (byte) value;
+        return file.store(bytes);
+    }
+
+    private static int read(Chunk chunk) {
+        byte[] bytes = new byte[2];
+        chunk.read(100, bytes, 1, 1);
+        return bytes[1];
+    }
+}
