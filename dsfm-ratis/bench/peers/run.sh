@@ -24,10 +24,11 @@ usage: run.sh [SYSTEM...] [OPTION...]
   --delay MICROS     with --network: the one-way delay, 50 to 9999 (default: 250)
   --work MICROS      with --network: the service's CPU time per request, 0 to 9999 (default: 200)
   --rate N           in these three scenarios: requests per second (default: 5000; garbage collection: 20000; --network: 500)
-  --seconds N        in these three scenarios: the duration (default: 300; --stalls: 40, plus its events; --network: 3 per load)
+  --seconds N        the duration of each load (default: 3), or of --operations (300) and --stalls (40, plus its events)
+  --loads LIST       outside these scenarios: the loads to warm up with and measure, such as closed-1,window-64,open-5000
   --setups REGEX     run only the setups whose name matches, including optional ones unless --quick is given
-  --warm-up S        the warm-up in seconds, except for failover setups (default: 28; --network: 40)
-  --repeat N         run everything N times
+  --warm-up S        the warm-up in seconds, except for failover setups (default: 60)
+  --repeat N         run N rounds, in each of which the systems take turns
   --failover-rate N  requests per second while the leader is killed (default: 500; quick: 100)
   --kills N          leader kills per failover setup (default: 5; quick: 1)
   --wait-quiet S     before each setup, wait up to S seconds for other programs to be idle (default: 30)
@@ -51,12 +52,13 @@ root=${here%/dsfm-ratis/bench/peers}
 java=${BENCH_JAVA:-java}
 results=$here/target/results.jsonl
 action=measure mode=full setups='' repeat=1 wait_quiet=30 failover_rate='' external='' state='' scenario_option=''
-delay=250 work=200 network_option='' warm_up=''
+delay=250 work=200 network_option='' warm_up='' loads='' seconds=''
 systems=() properties=() isolate=()
 while (($#)); do
     case $1 in
         --setups | --results | --class-path) (($# > 1)) || fail "$1 needs a value" ;;
         --repeat | --failover-rate | --kills | --rate | --seconds | --warm-up) [[ ${2:-} =~ ^[1-9][0-9]{0,6}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999999" ;;
+        --loads) [[ ${2:-}, =~ ^((closed-1|(window|open)-[1-9][0-9]{0,5}),)+$ ]] || fail "invalid value: $1=${2:-}, accepted: closed-1, window-N or open-RATE, separated by commas" ;;
         --state) [[ ${2:-} =~ ^[1-9][0-9]{0,3}$ ]] || fail "invalid value: $1=${2:-}, accepted: 1 to 9999" ;;
         --delay) [[ ${2:-} =~ ^([5-9][0-9]|[1-9][0-9]{2,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 50 to 9999 (microseconds)" ;;
         --work) [[ ${2:-} =~ ^(0|[1-9][0-9]{0,3})$ ]] || fail "invalid value: $1=${2:-}, accepted: 0 to 9999 (microseconds)" ;;
@@ -70,7 +72,9 @@ while (($#)); do
         --state) state=$2 && shift ;;
         --delay) delay=$2 network_option=$1 && shift ;;
         --work) work=$2 network_option=$1 && shift ;;
-        --rate | --seconds) properties+=("-Dbench.${1#--}=$2") && scenario_option=$1 && shift ;;
+        --loads) properties+=("-Dbench.loads=$2") && loads=$2 && shift ;;
+        --seconds) properties+=("-Dbench.seconds=$2") && seconds=$2 && shift ;;
+        --rate) properties+=("-Dbench.rate=$2") && scenario_option=$1 && shift ;;
         --warm-up) properties+=("-Dbench.warm-up=$2") && warm_up=$2 && shift ;;
         --kills) properties+=("-Dbench.kills=$2") && shift ;;
         --setups) setups=$2 && shift ;;
@@ -89,6 +93,8 @@ done
 [[ -z $state || $mode == operations || $mode == stalls ]] || fail "--state needs --operations or --stalls"
 [[ -z $network_option || $mode == network ]] || fail "$network_option needs --network"
 [[ -z $warm_up || $mode == full || $mode == network ]] || fail "--warm-up cannot be combined with --$mode"
+[[ -z $loads || $mode == full || $mode == quick ]] || fail "--loads cannot be combined with --$mode"
+[[ -z $seconds || $mode != quick ]] || fail "--seconds cannot be combined with --quick"
 case $mode in
     network) accepted=("${ALL_SYSTEMS[@]}") state=0 ;;
     operations) accepted=("${OPERATED_SYSTEMS[@]}") state=${state:-256} ;;
@@ -199,6 +205,7 @@ for ((i = 0; i < repeat; i++)); do
             -cp "$class_path" io.dsfm.ratis.peers.PeerBench \
             "$system" "$run" "$results" "$here/target/logs/$run" "$mode" "$wait_quiet" "$setups" || status=1
     done
+    systems=("${systems[@]:1}" "${systems[0]}") # another system starts the next round
 done
 "$java" -cp "$(class_path_of core)" io.dsfm.ratis.peers.Summary "$results" "$run"
 exit $status

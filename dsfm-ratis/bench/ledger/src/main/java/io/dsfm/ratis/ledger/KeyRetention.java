@@ -1,5 +1,6 @@
 package io.dsfm.ratis.ledger;
 
+import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.core.FrozenReplica;
 import io.dsfm.ratis.core.Input;

@@ -16,7 +16,14 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run.sh",
         description = "Measures a ledger on the service library.",
-        subcommands = {Throughput.class, SnapshotPause.class, GrpcComparison.class, KeyRetention.class},
+        subcommands = {
+            Throughput.class,
+            SnapshotPause.class,
+            GrpcComparison.class,
+            PostgresComparison.class,
+            SustainedKeys.class,
+            KeyRetention.class
+        },
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         scope = CommandLine.ScopeType.INHERIT)

@@ -61,14 +61,25 @@ enum Requests {
     abstract byte[] transfer(long from, long to, long cents);
 
     byte[] randomTransfer(SplittableRandom random, int accounts) {
-        TransferRequest request = randomRequest(random, accounts);
+        return encode(randomRequest(random, accounts));
+    }
+
+    byte[] encode(TransferRequest request) {
         return transfer(request.getFrom(), request.getTo(), request.getCents());
+    }
+
+    /** A transfer to account 1 from any other account. */
+    static TransferRequest hotRequest(SplittableRandom random, int accounts) {
+        return request(random.nextInt(1, accounts), 0, random);
     }
 
     /** A transfer between two different accounts, chosen uniformly. */
     static TransferRequest randomRequest(SplittableRandom random, int accounts) {
         int from = random.nextInt(accounts);
-        int to = (from + random.nextInt(1, accounts)) % accounts;
+        return request(from, (from + random.nextInt(1, accounts)) % accounts, random);
+    }
+
+    private static TransferRequest request(int from, int to, SplittableRandom random) {
         return TransferRequest.newBuilder()
                 .setFrom(from + 1L)
                 .setTo(to + 1L)

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.peers;
 
+import io.dsfm.ratis.harness.process.GcLogs;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +42,7 @@ public record Node(Cluster cluster, int index) {
         options.add("-Djava.io.tmpdir=" + temporaryDirectory()); // A killed process leaves its files there.
         options.add("-D" + CountingStateMachine.STATE_PROPERTY + "=" + CountingStateMachine.STATE_MEBIBYTES);
         options.add("-D" + Work.PROPERTY + "=" + Work.MICROS);
-        options.add(new GcLogs(cluster.sharedMemory()).jvmOption(this));
+        options.add(new GcLogs(cluster.sharedMemory()).jvmOption("node" + index));
         return options;
     }
 

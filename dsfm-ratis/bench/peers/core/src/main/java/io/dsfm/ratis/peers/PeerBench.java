@@ -29,15 +29,15 @@ public final class PeerBench {
     /** The fraction of a fixed rate that a system must reach for the rate to count as sustained. */
     static final double SUSTAINED = 0.98;
 
-    private static final List<Integer> WINDOWS = List.of(64, 256, 1024);
-    private static final List<Integer> RATES = List.of(1_000, 5_000, 10_000, 20_000);
+    private static final String LOADS =
+            "closed-1,window-64,window-256,window-1024,open-1000,open-5000,open-10000,open-20000";
+    private static final String QUICK_LOADS = "closed-1,window-256,open-1000";
     private static final String WARM_UP_PROPERTY = "bench.warm-up";
-    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, 28));
+    private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, 60));
     private static final Duration QUICK_WARM_UP = Duration.ofSeconds(5);
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
     private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
-    private static final Duration NETWORK_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
-    private static final Duration NETWORK_WARM_UP = Duration.ofSeconds(Integer.getInteger(WARM_UP_PROPERTY, 40));
+    private static final Duration LOAD_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
     private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
@@ -58,6 +58,11 @@ public final class PeerBench {
         commonFields.put("peer", system.name());
         commonFields.put("setup", setup.name());
         commonFields.put("durability", setup.durability());
+        // The published setups are those that also run with a network delay, where they name a common durability.
+        system.setups().stream()
+                .filter(other ->
+                        other.kind() == Setup.Kind.NETWORK && other.name().equals(setup.name()))
+                .forEach(other -> commonFields.put("promise", other.durability()));
         commonFields.put("mode", mode);
         commonFields.put("java", Runtime.version().feature());
         commonFields.put("processors", Runtime.getRuntime().availableProcessors());
@@ -135,7 +140,7 @@ public final class PeerBench {
                 case LOAD -> measureLoad(generator);
                 case NETWORK -> problems.addAll(measureNetwork(generator, Objects.requireNonNull(line)));
                 case FAILOVER -> {
-                    generator.closedLoop(64, seconds(2, 10));
+                    generator.closedLoop(64, Duration.ofSeconds(isQuick ? 2 : 10));
                     measureFailovers(servers, client, sender);
                 }
                 case OPERATIONS, STALLS -> {
@@ -181,30 +186,43 @@ public final class PeerBench {
     }
 
     private void measureLoad(LoadGenerator generator) throws Exception {
-        Duration ninth = (isQuick ? QUICK_WARM_UP : WARM_UP).dividedBy(9);
-        generator.closedLoop(256, ninth.multipliedBy(8));
-        generator.closedLoop(1, ninth);
+        long endNanos = System.nanoTime() + (isQuick ? QUICK_WARM_UP : WARM_UP).toNanos();
+        while (System.nanoTime() - endNanos < 0) {
+            applyLoads(generator, Duration.ofMillis(500), false);
+        }
 
         MachineUse beforeIdle = MachineUse.now();
         TimeUnit.SECONDS.sleep(2);
         record("idle", MachineUse.now().since(beforeIdle));
 
-        Duration time = seconds(2, 3);
-        recordLoad("closed-1", () -> generator.closedLoop(1, time));
-        for (int window : isQuick ? List.of(256) : WINDOWS) {
-            recordLoad("window-" + window, () -> generator.closedLoop(window, time));
-        }
-        for (int rate : isQuick ? List.of(1_000) : RATES) {
-            Measurement measured = recordLoad("open-" + rate, () -> generator.openLoopUntilSaturated(rate, time));
-            if (measured.perSecond() < SUSTAINED * rate) {
-                break;
+        applyLoads(generator, isQuick ? Duration.ofSeconds(2) : LOAD_TIME, true);
+    }
+
+    /** Applies each selected load once, but skips the rates above one that is not sustained. */
+    private void applyLoads(LoadGenerator generator, Duration time, boolean isRecorded) throws Exception {
+        int rateLimit = Integer.MAX_VALUE;
+        for (String name :
+                System.getProperty("bench.loads", isQuick ? QUICK_LOADS : LOADS).split(",", -1)) {
+            int size = Integer.parseInt(name.substring(name.indexOf('-') + 1));
+            boolean isOpen = name.startsWith("open-");
+            if (isOpen && size > rateLimit) {
+                continue;
+            }
+            MachineUse before = MachineUse.now();
+            Measurement measured =
+                    isOpen ? generator.openLoopUntilSaturated(size, time) : generator.closedLoop(size, time);
+            if (isRecorded) {
+                record(name, figures(measured, before));
+            }
+            if (isOpen && measured.perSecond() < SUSTAINED * size) {
+                rateLimit = size;
             }
         }
     }
 
     /** Returns the problems with the delay. */
     private List<String> measureNetwork(LoadGenerator generator, DelayLine line) throws Exception {
-        Duration fifth = NETWORK_WARM_UP.dividedBy(5);
+        Duration fifth = WARM_UP.dividedBy(5);
         ledger.skipWork(true); // otherwise the JIT compiler gets too few requests, and too little CPU time
         generator.closedLoop(64, fifth.multipliedBy(3));
         generator.closedLoop(1, fifth);
@@ -212,9 +230,9 @@ public final class PeerBench {
         generator.closedLoop(1, fifth);
 
         List<String> problems =
-                new ArrayList<>(recordDelayedLoad("closed-1", line, () -> generator.closedLoop(1, NETWORK_TIME)));
+                new ArrayList<>(recordDelayedLoad("closed-1", line, () -> generator.closedLoop(1, LOAD_TIME)));
         problems.addAll(recordDelayedLoad(
-                "open-" + NETWORK_RATE, line, () -> generator.openLoopUntilSaturated(NETWORK_RATE, NETWORK_TIME)));
+                "open-" + NETWORK_RATE, line, () -> generator.openLoopUntilSaturated(NETWORK_RATE, LOAD_TIME)));
         return problems;
     }
 
@@ -227,13 +245,6 @@ public final class PeerBench {
         figures.putAll(traffic.figures(measured.latencies().getTotalCount()));
         record(name, figures);
         return traffic.problems(DelayLine.DELAY_MICROS);
-    }
-
-    private Measurement recordLoad(String name, Callable<Measurement> load) throws Exception {
-        MachineUse before = MachineUse.now();
-        Measurement measured = load.call();
-        record(name, figures(measured, before));
-        return measured;
     }
 
     /** The figures of a load that has just ended. */
@@ -292,10 +303,6 @@ public final class PeerBench {
                         "failoverMillis", failover.toNanos() / 1e6,
                         "unknownOutcomes", ledger.unknown() - unknownBefore,
                         "rejoinMillis", (System.nanoTime() - restartNanos) / 1e6));
-    }
-
-    private Duration seconds(int quick, int full) {
-        return Duration.ofSeconds(isQuick ? quick : full);
     }
 
     private void record(String measurement, Map<String, ?> figures) throws IOException {

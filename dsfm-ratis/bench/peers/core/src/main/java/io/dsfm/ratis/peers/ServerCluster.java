@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peers;
 
 import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.harness.process.GcLogs;
 import io.dsfm.ratis.harness.process.LineProcess;
 import io.dsfm.ratis.harness.process.ProcessUsage;
 import java.io.IOException;

@@ -47,6 +47,7 @@ public final class Summary {
                 .sorted(Comparator.comparingInt(Summary::durabilityRank))
                 .collect(Collectors.groupingBy(Summary::networkTitle, TreeMap::new, Collectors.toList()))
                 .forEach((title, group) -> new Summary(group).printNetwork(title));
+        ComparisonTable.print(rows);
     }
 
     private static int durabilityRank(JsonNode row) {
@@ -62,7 +63,7 @@ public final class Summary {
     }
 
     private void print() {
-        if (rows.stream().anyMatch(row -> row.path("measurement").asText().equals("closed-1"))) {
+        if (rows.stream().anyMatch(row -> row.path("measurement").asText().equals("idle"))) {
             printLoad();
         }
         printFailovers();
@@ -218,7 +219,7 @@ public final class Summary {
     }
 
     /** Runs with an explicit warm-up get their own row, because they are not comparable with the others. */
-    private static String setupTitle(JsonNode row) {
+    static String setupTitle(JsonNode row) {
         String setup = row.path("setup").asText();
         return row.has("warmUpSeconds") ? setup + ", " + row.get("warmUpSeconds") + " s warm-up" : setup;
     }
@@ -243,7 +244,7 @@ public final class Summary {
     }
 
     /** The results of one setup. */
-    private record SetupRows(List<JsonNode> rows) {
+    record SetupRows(List<JsonNode> rows) {
 
         /** The sorted values of a field. An empty measurement name selects all measurements. */
         private double[] values(String measurement, String field) {
@@ -265,6 +266,12 @@ public final class Summary {
         private static double medianOf(double[] ascending) {
             int middle = ascending.length / 2;
             return ascending.length % 2 == 1 ? ascending[middle] : (ascending[middle - 1] + ascending[middle]) / 2;
+        }
+
+        /** The median, or NaN if the field was not measured. */
+        double value(String measurement, String field) {
+            double[] values = values(measurement, field);
+            return values.length == 0 ? Double.NaN : medianOf(values);
         }
 
         String median(String measurement, String field) {

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.peers;
+package io.dsfm.ratis.harness.process;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -12,19 +12,21 @@ import java.util.regex.Pattern;
  * The servers' garbage collection logs, one per process. On Linux, their timestamps come from the same clock as
  * {@link System#nanoTime}.
  *
- * @param directory should be in memory, because a JVM writes its log during the pause
+ * @param directory should be in memory, because a JVM writes its log during the pause unless it has
+ *     {@code -Xlog:async}
  */
-record GcLogs(Path directory) {
+public record GcLogs(Path directory) {
 
     private static final String FILES = "gc-*.log";
     private static final Pattern PAUSE = Pattern.compile("(?m)^\\[(\\d+)ns].* Pause .* (\\d+)[.,](\\d+)ms$");
 
-    String jvmOption(Node node) {
-        return "-Xlog:gc:file=" + directory.resolve("gc-node" + node.index() + "-%p.log") + ":timenanos";
+    /** The option that makes a JVM log here, to a file with this name and its process id. */
+    public String jvmOption(String name) {
+        return "-Xlog:gc:file=" + directory.resolve("gc-" + name + "-%p.log") + ":timenanos";
     }
 
     /** The longest pause of any server that ended within the period. */
-    double longestPauseMillis(long beginNanos, long endNanos) throws IOException {
+    public double longestPauseMillis(long beginNanos, long endNanos) throws IOException {
         double longest = 0;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, FILES)) {
             for (Path file : files) {
@@ -40,7 +42,8 @@ record GcLogs(Path directory) {
         return longest;
     }
 
-    void copyTo(Path target) throws IOException {
+    /** Copies the logs into another directory. */
+    public void copyTo(Path target) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, FILES)) {
             for (Path file : files) {
                 Files.copy(file, target.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
