@@ -186,6 +186,10 @@ final class ShadowTest {
             new ProcessBuilder("kill", "-STOP", pid).start().waitFor();
 
             submit(client, "x".repeat(1_000), 500);
+            try (NodeClient admin =
+                    NodeClient.connect(group.config("n1").self().clientAddress(), "test", TestGroup.TIMEOUT)) {
+                admin.snapshot().join(); // leaves nothing to execute after the restore
+            }
             new ProcessBuilder("kill", "-CONT", pid).start().waitFor();
 
             eventually("it has caught up", () -> status(group).getSequence() == 510);

@@ -88,7 +88,7 @@ public final class ShadowAgent {
     private long savedNanos = System.nanoTime();
     private VersionComparison saved = VersionComparison.getDefaultInstance();
 
-    /** The last compared entry, and the shadow's heap usage at that point. */
+    /** The last compared or skipped entry, and the shadow's heap usage at that point. */
     private record Cursor(long index, long sequence, int heapPercent) {}
 
     /**
@@ -352,7 +352,11 @@ public final class ShadowAgent {
             SnapshotFile.read(newest.file(), store.identity(), pair.replica()::restoreSnapshot);
         }
         long comparedThrough = cursor.sequence();
-        findings.onSkipped(Math.max(0, comparedThrough == 0 ? 0 : pair.replica().sequence() - comparedThrough));
+        long restored = pair.replica().sequence();
+        if (restored > comparedThrough) {
+            findings.onSkipped(comparedThrough == 0 ? 0 : restored - comparedThrough);
+            cursor = new Cursor(pair.replica().lastIndex(), restored, 0); // the log may end at the snapshot
+        }
         pair.onRestored(comparedThrough);
     }
 
