@@ -103,7 +103,7 @@ final class PodsIT {
         List<String> command = new ArrayList<>(
                 List.of("helm", "template", "dsfm", image.chart().toString()));
         command.addAll(Image.values());
-        command.add("--set=tls.secret=certificates,tls.clientCertificates=required,stopWaitSeconds=3");
+        command.add("--set=tls.secret=certificates,tls.clientCertificates=required,stopWaitSeconds=20");
         String manifests = network.machine().output(command.toArray(String[]::new));
         for (Object document : new Load(LoadSettings.builder().build()).loadAllFromString(manifests)) {
             JsonNode manifest = new ObjectMapper().valueToTree(document);
