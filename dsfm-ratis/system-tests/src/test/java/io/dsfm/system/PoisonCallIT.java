@@ -53,7 +53,7 @@ final class PoisonCallIT {
         try (LocalCluster cluster = start(List.of(HEAP.from(jar)));
                 GroupClient client = connect(cluster)) {
             NodeProcess leader = cluster.awaitLeader(TIMEOUT);
-            long index = leader.status().orElseThrow().getCommitIndex();
+            long index = leader.status().orElseThrow().getLastLogIndex();
             CompletableFuture<Result> loop = transfer(client, LOOP);
             while (leader.status()
                     .map(status -> status.getCommitIndex() <= index)

@@ -116,7 +116,10 @@ public final class VersionChange implements Runnable {
      * shadows of that version time to compare their first input.
      */
     public CompletableFuture<VersionTried> tryOut(int version, boolean keepStandby, Shadows shadows) {
-        long index = execution.feed().committed().index();
+        // A result can be released a few milliseconds before Ratis reports its commit.
+        long index = Math.max(
+                execution.feed().committed().index(),
+                execution.release().released().index());
         long endNanos = System.nanoTime() + SHADOW_WAIT_NANOS;
         return when(() -> version() == version
                         || System.nanoTime() - endNanos >= 0
