@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -27,6 +28,7 @@ public final class JvmFlags {
             List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
     private static final int NATIVES_SINCE = 23;
+    private static final int FINAL_FIELDS_SINCE = 26;
 
     /** The system property that names the CDS archive or AOT cache. The file need not exist. */
     public static final String ARCHIVE = "dsfm.class-archive";
@@ -79,9 +81,14 @@ public final class JvmFlags {
 
     /** Returns the flags that a child JVM gets on this Java version. */
     public static List<String> required(int javaVersion) {
-        return javaVersion < NATIVES_SINCE
-                ? OPENS
-                : Stream.concat(OPENS.stream(), NATIVES.stream()).toList();
+        List<String> flags = new ArrayList<>(OPENS);
+        if (javaVersion >= NATIVES_SINCE) {
+            flags.addAll(NATIVES);
+        }
+        if (javaVersion >= FINAL_FIELDS_SINCE) {
+            flags.add("--enable-final-field-mutation=ALL-UNNAMED"); // for RatisState
+        }
+        return flags;
     }
 
     /**
