@@ -91,11 +91,17 @@ final class Comparison {
                 out.println();
             }
         }
-        Table table = new Table("medians of the rounds", ">single p50 ms", ">p99 ms", ">peak per second", ">in flight");
+        Table table = new Table(
+                "medians of the rounds",
+                ">single p50 ms",
+                ">p99 ms",
+                ">peak per second",
+                ">in flight",
+                ">p99 at the peak");
         rows.forEach((name, turns) -> {
             Turn best = Collections.max(turns, Comparator.comparingDouble(turn -> turn.median(Sample::perSecond)));
             String peak = Numbers.count(Math.round(best.median(Sample::perSecond)));
-            table.row(name, turns.get(0).millis(50), turns.get(0).millis(99), peak, best.inFlight());
+            table.row(name, turns.get(0).millis(50), turns.get(0).millis(99), peak, best.inFlight(), best.millis(99));
         });
         out.printf("%n%s", table.text());
     }

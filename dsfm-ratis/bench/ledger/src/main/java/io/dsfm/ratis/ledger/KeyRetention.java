@@ -52,8 +52,7 @@ final class KeyRetention implements Callable<Integer> {
         common.requirePositiveOptions();
         long count = 60L * minutes * perSecond;
         long nanos = Duration.ofMinutes(retentionMinutes).toNanos();
-        var limits =
-                new KeyLimits(nanos, nanos, Idempotency.DEFAULT.maxBytes(), Idempotency.DEFAULT.softMaxBytes(), true);
+        var limits = new KeyLimits(nanos, nanos, Long.MAX_VALUE, Idempotency.DEFAULT.softMaxBytes(), true);
         var identity = new SnapshotFile.Identity("bench", "ledger", 1);
         Path file = LedgerBench.scratchDirectory().resolve("snapshot");
         try (Replica replica = replica()) {

@@ -24,12 +24,16 @@ final class PostgresComparison implements Callable<Integer> {
     @Mixin
     Comparison comparison;
 
-    @Option(names = "--window", defaultValue = "1000", split = ",", description = "Transfers in flight to try on DSFM.")
+    @Option(
+            names = "--window",
+            defaultValue = "64,1000",
+            split = ",",
+            description = "Transfers in flight to try on DSFM.")
     List<Integer> windows;
 
     @Option(
             names = "--connections",
-            defaultValue = "2,4,16,32,64",
+            defaultValue = "2,4,16,64",
             split = ",",
             description = "Connections to try on PostgreSQL.")
     List<Integer> connections;
