@@ -11,14 +11,14 @@ import java.time.Duration;
  *     default 5 min
  * @param retention a key is kept at most this long; {@code minRetention} to 365 days, default 24 h
  * @param maxBytes new keys are refused while the keys within {@code minRetention} and their results have this size;
- *     64 KiB to 64 GiB, default 16 GiB
+ *     64 KiB to 64 GiB, default 2 GiB
  * @param softMaxBytes older keys are evicted while all keys exceed this size; 64 KiB to {@code maxBytes}, default 64 MiB
  */
 public record Idempotency(Duration minRetention, Duration retention, long maxBytes, long softMaxBytes) {
 
     /** The defaults. */
     public static final Idempotency DEFAULT =
-            new Idempotency(Duration.ofMinutes(5), Duration.ofHours(24), 16L << 30, 64L << 20);
+            new Idempotency(Duration.ofMinutes(5), Duration.ofHours(24), 2L << 30, 64L << 20);
 
     private static final Duration SHORTEST = Duration.ofSeconds(1);
     private static final Duration LONGEST = Duration.ofDays(365);

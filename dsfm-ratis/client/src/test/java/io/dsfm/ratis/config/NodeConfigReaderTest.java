@@ -333,7 +333,7 @@ final class NodeConfigReaderTest {
                     sessions: {timeout: 31d}            | sessions.timeout          | '31d'     | 1s to 720h
                     idempotency: {min-retention: 25h}   | idempotency.min-retention | 25h       | at most idempotency.retention
                     idempotency: {max-bytes: 1KiB}      | idempotency.max-bytes     | '1KiB'    | 64KiB to 64GiB
-                    idempotency: {soft-max-bytes: 17GiB}| idempotency.soft-max-bytes| '17GiB'   | 64KiB to 16GiB
+                    idempotency: {soft-max-bytes: 3GiB} | idempotency.soft-max-bytes| '3GiB'    | 64KiB to 2GiB
                     sessions: {sessions: 0}             | sessions.sessions         | '0'       | 1 to 1000000
                     sessions: {answers-kept: 65537}     | sessions.answers-kept     | '65537'   | 1 to 65536
                     sessions: {answer-bytes-kept: 1023} | sessions.answer-bytes-kept| '1023'    | 1KiB to 1GiB

@@ -17,6 +17,9 @@ public record KeyLimits(
     /** The limits in effect until a leader appends others. They are part of the log format and must not change. */
     public static final KeyLimits INITIAL = new KeyLimits(300_000_000_000L, 86_400_000_000_000L, 64L << 20);
 
+    /** The largest limit that a member with keys on its heap can be configured with. */
+    private static final long HEAP_BYTES_MAX = 4L << 30;
+
     /** Rejects values below 1, and a minimum above the maximum. */
     public KeyLimits {
         if (minRetentionNanos < 1
@@ -36,7 +39,7 @@ public record KeyLimits(
 
     /** Returns the limits for a group in which some member reads only format 3, and keeps all keys on its heap. */
     public KeyLimits forOlderMembers() {
-        return new KeyLimits(minRetentionNanos, retentionNanos, softBytesMax);
+        return new KeyLimits(minRetentionNanos, retentionNanos, Math.min(softBytesMax, HEAP_BYTES_MAX));
     }
 
     /** What a key counts towards the limits besides its output, which has 12 bytes of framing. Part of the log format. */

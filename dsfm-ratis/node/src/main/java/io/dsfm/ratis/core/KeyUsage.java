@@ -12,4 +12,9 @@ public record KeyUsage(
 
     /** The usage of a group that has never seen a key. */
     public static final KeyUsage NONE = new KeyUsage(false, KeyLimits.INITIAL, 0, 0, 0, 0);
+
+    /** Whether these limits are in effect, and the protected keys use less than half of them. */
+    public boolean hasRoomUnder(KeyLimits candidate) {
+        return isUsed && limits.equals(candidate) && protectedBytes < limits.bytesMax() / 2;
+    }
 }

@@ -28,12 +28,14 @@ import org.slf4j.event.Level;
  *
  * <p>Threading: a background thread owns the slots and writes. {@link #store} blocks only if that thread is far behind.
  *
- * <p>Failure: a chunk that cannot be written stays on the heap, so a full disk never changes a result.
+ * <p>Failure: a chunk that cannot be written stays on the heap, so a full disk never changes a result. Before such
+ * chunks exhaust the heap, {@link #store} throws {@link UncheckedIOException}.
  */
 public final class KeyFile implements KeyStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
     private static final int UNWRITTEN_CHUNKS_MAX = 64;
+    private static final int FAILED_CHUNKS_MAX = 128;
     /** Without these fsyncs, the kernel would write the file in bursts that delay the log's fsync. */
     private static final int CHUNKS_PER_FSYNC = 16;
 
@@ -47,7 +49,9 @@ public final class KeyFile implements KeyStorage {
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private volatile @Nullable Handles handles;
     private volatile boolean isUsed;
+    private volatile @Nullable IOException failure;
     private long written;
+    private int failedChunks;
 
     /** Uses {@code java.io.tmpdir}, for tools that must not write to a data directory. */
     public KeyFile() {
@@ -73,6 +77,10 @@ public final class KeyFile implements KeyStorage {
 
     @Override
     public Chunk store(byte[] bytes) {
+        if (failure != null) {
+            throw new UncheckedIOException(
+                    "cannot write idempotency keys: directory=" + directory + ", " + failure, failure);
+        }
         FileChunk chunk = new FileChunk(bytes);
         isUsed = true;
         unwritten.acquireUninterruptibly();
@@ -140,6 +148,9 @@ public final class KeyFile implements KeyStorage {
                 }
                 bytes = null;
             } catch (IOException e) {
+                if (++failedChunks == FAILED_CHUNKS_MAX) {
+                    failure = e;
+                }
                 String text = "cannot write idempotency keys, keeping them on the heap: directory=" + directory;
                 warning.log(LOG, Level.WARN, "not written", DiskFault.explain(text, e));
             } finally {
@@ -168,7 +179,10 @@ public final class KeyFile implements KeyStorage {
 
         @Override
         public void free() {
-            writer.execute(() -> usedSlots.clear(slot));
+            writer.execute(() -> {
+                usedSlots.clear(slot);
+                failedChunks -= bytes == null ? 0 : 1;
+            });
         }
     }
 }

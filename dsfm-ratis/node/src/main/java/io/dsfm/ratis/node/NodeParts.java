@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.KeyLimits;
+import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
@@ -193,7 +194,8 @@ final class NodeParts {
                 () -> view.progress().timestampNanos());
         keySupport = keySupport(1, () -> view.progress().keys().isUsed());
         compactKeySupport = keySupport(2, () -> view.progress().keys().limits().isCompact());
-        LeaderInputs leaderInputs = new LeaderInputs(settings(), this::keyLimits, view, clock::now, System::nanoTime);
+        LeaderInputs leaderInputs = new LeaderInputs(
+                settings(), () -> keyLimits(view.progress().keys()), view, clock::now, System::nanoTime);
         inputPath = new InputPath(
                 config.limits(), leaderInputs, log, view, System::nanoTime, leadership::refusal, metrics, fatal);
 
@@ -270,11 +272,13 @@ final class NodeParts {
                 isUsed);
     }
 
-    private KeyLimits keyLimits() {
+    private KeyLimits keyLimits(KeyUsage usage) {
         Idempotency keys = config.sessions().idempotency();
         KeyLimits limits = new KeyLimits(
                 keys.minRetention().toNanos(), keys.retention().toNanos(), keys.maxBytes(), keys.softMaxBytes(), true);
-        return compactKeySupport.isSupported() ? limits : limits.forOlderMembers();
+        KeyLimits older = limits.forOlderMembers();
+        // An upgraded group keeps the older format while it suffices, so that the upgrade can be rolled back.
+        return usage.hasRoomUnder(older) || !compactKeySupport.isSupported() ? older : limits;
     }
 
     private Settings settings() {

@@ -43,6 +43,17 @@ final class KeyFileTest {
         assertThat(read(chunk)).isEqualTo(7);
     }
 
+    @Test
+    void chunksThatCannotBeWrittenDoNotFillTheHeap() {
+        KeyFile file = new KeyFile(directory.resolve("missing"), Runnable::run);
+        store(file, 1).free();
+        for (int i = 0; i < 128; i++) {
+            store(file, 1);
+        }
+
+        assertThatThrownBy(() -> store(file, 1)).hasMessageContainingAll("cannot write idempotency keys", "missing");
+    }
+
     private static Chunk store(KeyFile file, int value) {
         byte[] bytes = new byte[file.chunkBytes()];
         bytes[100] = (byte) value;

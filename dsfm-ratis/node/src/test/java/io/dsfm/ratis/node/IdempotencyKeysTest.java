@@ -94,6 +94,7 @@ final class IdempotencyKeysTest {
     void keysOnDiskSurviveASnapshotInstallationALeaderChangeAndARestart() throws Exception {
         try (TestGroup group = new TestGroup(directory, "plain+other", "undoing", "plain")
                 .with(new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10))
+                .with(new NodeConfig.Limits(8 << 10, 256 << 10, 16 << 10, 256, 4, 65_536, 65_536, 100, 16 << 20))
                 .start()) {
             group.lead("n1");
             group.awaitCaughtUp();
@@ -142,22 +143,31 @@ final class IdempotencyKeysTest {
     }
 
     @Test
-    void theLimitRisesOnlyWhenEveryMemberKeepsKeysOnDisk() throws Exception {
-        try (TestGroup group = new TestGroup(directory, "plain", "plain")) {
+    void theLimitRisesOnlyWhenItIsNeededAndEveryMemberKeepsKeysOnDisk() throws Exception {
+        var keys = new Idempotency(Duration.ofHours(1), Duration.ofHours(2), 1 << 20, 128 << 10);
+        try (TestGroup group = new TestGroup(directory, "plain", "plain")
+                .with(new SessionLimits(Duration.ofHours(1), 100, 100, 1 << 20, keys))) {
             group.partition().withHeapKeys.addAll(List.of("n1", "n2"));
             try (GroupClient client = group.start().client()) {
                 Result first = client.submit(input("one"), KEY).join();
-                group.digestsAt(1);
-                assertThat(group.status("n1").getMetricsMap()).containsEntry("idempotency.maxBytes", 0x1p26);
+                group.partition().withHeapKeys.clear();
+                assertThat(limitAtNextInput(group, client)).as("not needed").isEqualTo(128 << 10);
+
+                group.partition().withHeapKeys.addAll(List.of("n1", "n2"));
+                client.submit(input("long 70000"), KEY.withIdempotencyKey("large"))
+                        .join();
+                assertThat(limitAtNextInput(group, client)).as("not supported").isEqualTo(128 << 10);
 
                 group.partition().withHeapKeys.clear();
-
+                TestGroup.eventually("the limit rises", () -> limitAtNextInput(group, client) == 1 << 20);
                 assertSame(client.submit(input("one"), KEY).join(), first);
-                TestGroup.eventually(
-                        "the limit is 16 GiB",
-                        () -> group.status("n1").getMetricsOrThrow("idempotency.maxBytes") == 0x1p34);
             }
         }
+    }
+
+    private static double limitAtNextInput(TestGroup group, GroupClient client) {
+        group.digestsAt(client.submit(input("next")).join().sequence());
+        return group.status("n1").getMetricsOrThrow("idempotency.maxBytes");
     }
 
     @Test

@@ -122,6 +122,7 @@ final class ProcessReplacement {
 
     private void drop(StandbyReplica next, String problem) {
         next.replicas().dispose();
+        next.discard();
         LOG.warn("cannot replace the host process, will retry: instance={}, {}", label, problem);
     }
 
@@ -162,6 +163,7 @@ final class ProcessReplacement {
         StandbyReplica next = standby;
         if (next != null) {
             next.replicas().close();
+            next.discard();
             standby = null;
         }
     }

@@ -6,6 +6,7 @@ import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ final class StandbyReplica {
     private volatile long target;
     private volatile @Nullable Replica replica;
     private volatile @Nullable String problem;
-    private volatile boolean isDone;
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
 
     private StandbyReplica(ProcessReplicas replicas, EntryFeed feed, long target) {
         this.replicas = replicas;
@@ -60,11 +61,23 @@ final class StandbyReplica {
         } catch (IOException | RuntimeException e) {
             problem = e.toString();
         }
-        isDone = true;
+        done.complete(null);
     }
 
     private void restore() throws IOException {
+        closeReplica();
         replica = replicas.restore(feed.committed().index());
+    }
+
+    /** Frees the replica's idempotency keys, as soon as the dedicated thread has finished with them. */
+    void discard() {
+        done.thenRun(this::closeReplica);
+    }
+
+    private void closeReplica() {
+        if (replica != null) {
+            replica.close();
+        }
     }
 
     /** Never ahead of the instance, and only committed entries. */
@@ -108,7 +121,7 @@ final class StandbyReplica {
 
     /** Whether the standby has caught up or failed. */
     boolean isDone() {
-        return isDone;
+        return done.isDone();
     }
 
     /** Returns why the standby failed, or null. */

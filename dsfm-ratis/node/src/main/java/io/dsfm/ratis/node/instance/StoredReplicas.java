@@ -40,10 +40,15 @@ public record StoredReplicas(
     @Override
     public Replica restore(long index) throws IOException {
         Replica replica = create();
-        SnapshotName newest = store.newestThrough(index);
-        if (newest != null) {
-            SnapshotFile.read(newest.file(), store.identity(), replica::restoreSnapshot);
+        try {
+            SnapshotName newest = store.newestThrough(index);
+            if (newest != null) {
+                SnapshotFile.read(newest.file(), store.identity(), replica::restoreSnapshot);
+            }
+            return replica;
+        } catch (IOException | RuntimeException e) {
+            replica.close();
+            throw e;
         }
-        return replica;
     }
 }

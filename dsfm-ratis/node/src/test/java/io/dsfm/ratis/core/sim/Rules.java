@@ -1,6 +1,5 @@
 package io.dsfm.ratis.core.sim;
 
-import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.Arbiter;
 import io.dsfm.ratis.core.ArbiterEffects;
 import io.dsfm.ratis.core.CoverTracker;
@@ -8,6 +7,7 @@ import io.dsfm.ratis.core.DisputePolicy;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinRule;
 import io.dsfm.ratis.core.JoinState;
+import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.ReleaseEffects;
 import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleasePolicy;
@@ -198,7 +198,8 @@ public class Rules {
                         machine,
                         SimVersions.FIRST,
                         new SimVersions(this, node, machine instanceof SimMachine.Reverting),
-                        1 << 10, KeyStorage.HEAP)
+                        1 << 10,
+                        KeyStorage.HEAP)
                 : replica(machine);
     }
 
