@@ -69,8 +69,8 @@ final class RandomLog {
                     1 + random.nextInt(5))));
         } else if (choice < 23 && hasKeys) {
             int least = 1 + random.nextInt(150);
-            long most = least + random.nextInt(600);
-            long bytes = 1 + random.nextInt(1_500);
+            long most = least + (long) random.nextInt(600);
+            long bytes = 1L + random.nextInt(1_500);
             batch.add(new Input.ChangeKeyLimits(
                     bytes % 2 == 0
                             ? new KeyLimits(least, most, bytes, bytes / 2, true)
