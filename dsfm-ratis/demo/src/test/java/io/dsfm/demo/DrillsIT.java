@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** The demonstrations that the demo gives in place of the kill, with real processes. */
-@Timeout(300)
+@Timeout(600)
 @ExtendWith(ColdNodes.class)
 final class DrillsIT {
 

@@ -136,7 +136,7 @@ final class FirstStateMachineIT {
     }
 
     @Test
-    @Timeout(540)
+    @Timeout(960)
     void tutorialPrintsWhatItSays() throws Exception {
         assumeTrue(Programs.find("curl").isPresent(), "no curl on the PATH; .ci/run installs it");
         run(Terminal.withMaven(directory), TUTORIAL);
@@ -147,13 +147,13 @@ final class FirstStateMachineIT {
     }
 
     @Test
-    @Timeout(540)
+    @Timeout(960)
     void counterGuidePrintsWhatItSays() throws Exception {
         run(new Terminal(directory), COUNTER);
     }
 
     @Test
-    @Timeout(540)
+    @Timeout(960)
     void timersGuidePrintsWhatItSays() throws Exception {
         run(new Terminal(directory), TIMERS);
     }

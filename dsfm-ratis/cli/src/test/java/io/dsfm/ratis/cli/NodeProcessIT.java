@@ -124,7 +124,7 @@ final class NodeProcessIT {
         // No answer comes, so only the deadline ends the second command. The first has warmed up both sides for it.
         assertThat(submitFromThisJvm("fine", "60s").exitCode()).isZero();
         assertThat(submitFromThisJvm("throw", "5s").exitCode()).isNotZero();
-        Process status = start("status", "--config", config.toString());
+        Process status = start("status", "--config", config.toString(), "--deadline", "50s");
         assertThat(new String(status.getInputStream().readAllBytes(), UTF_8)).contains("stopped");
         assertThat(exitCode(status)).isZero();
         Process refused = start("submit", "--config", config.toString(), "--deadline", "2s", "fine");

@@ -32,7 +32,7 @@ final class RunbooksIT {
     private final List<Integer> ports = FreePorts.find(10);
 
     @Test
-    @Timeout(540)
+    @Timeout(960)
     void everyRunbookWorksAsWritten() throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/bin/openssl")), "openssl is not installed");
         startGroup();

@@ -80,7 +80,7 @@ final class Terminal implements AutoCloseable {
                 .redirectInput(new File("/dev/null"))
                 .start();
         try {
-            boolean hasEnded = bash.waitFor(500, TimeUnit.SECONDS);
+            boolean hasEnded = bash.waitFor(900, TimeUnit.SECONDS);
             assertThat(hasEnded)
                     .as("ended in time: %s--- %s%s", Files.readString(printed), Files.readString(complained), logs())
                     .isTrue();

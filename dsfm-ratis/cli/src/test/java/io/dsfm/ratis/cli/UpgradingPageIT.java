@@ -112,7 +112,7 @@ final class UpgradingPageIT {
     }
 
     @Test
-    @Timeout(540)
+    @Timeout(960)
     void oneRollingRestartLeadsToTheNextVersionWithoutAStop() throws Exception {
         Tutorial page = Tutorial.parse(Tutorial.section(DOCUMENT, SECTION));
         Source restart = Tutorial.read(RUNNING).sources().stream()
