@@ -22,7 +22,7 @@ final class KeyedLoad implements AutoCloseable {
 
     private static final int CALLERS = 6;
     private static final int ROUNDS_PER_STEP = 100;
-    private static final int PAUSE_MILLIS = 25; // starting nodes need the processors too
+    private static final int PAUSE_MILLIS = 100; // starting nodes need the processors too
 
     private final LedgerProject project;
     private final TransferBook book;

@@ -179,7 +179,7 @@ final class UpgradingPageIT {
                 while (!Files.exists(folder.resolve("ended"))) {
                     byte[] one = ByteBuffer.allocate(8).putLong(0, 1).array();
                     results.add(client.submit(one).get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
-                    LockSupport.parkNanos(5_000_000); // the commands need the processors too
+                    LockSupport.parkNanos(20_000_000); // the commands need the processors too
                 }
             }
             Files.createFile(folder.resolve("left"));

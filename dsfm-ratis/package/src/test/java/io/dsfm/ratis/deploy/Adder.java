@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Adder {
 
-    private static final int RESULTS_PER_LINE = 200;
+    private static final int RESULTS_PER_LINE = 25;
 
     private static final int IN_FLIGHT = 20;
 
@@ -45,7 +45,7 @@ public final class Adder {
                 if (results % RESULTS_PER_LINE == 0) {
                     System.out.println(results + " results");
                 }
-                Thread.sleep(1); // leaves the processors to the nodes
+                Thread.sleep(20); // leaves the processors to the nodes
             } while (!pending.isEmpty());
             expect(results, client.query(new byte[0]).join());
         }
