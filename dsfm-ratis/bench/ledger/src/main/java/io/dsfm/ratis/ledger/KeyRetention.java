@@ -122,7 +122,9 @@ final class KeyRetention implements Callable<Integer> {
         System.gc();
         long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
         var keys = replica.keyUsage();
-        String format = "%s: %,.1f ms, keys=%,d, bytes=%,d, heapMiB=%d%n";
-        common.out().printf(format, step, millis, keys.keys(), keys.bytes(), heap);
+        common.out()
+                .printf(
+                        "%s: %,.1f ms, keys=%,d, bytes=%,d, heapMiB=%d%n",
+                        step, millis, keys.keys(), keys.bytes(), heap);
     }
 }
