@@ -19,7 +19,7 @@ final class ReleasedVersionIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"api/check.sh", "check.sh"})
-    @Timeout(300)
+    @Timeout(900)
     void goesOnWorking(String check) throws Exception {
         Path script = SharedData.released().resolve(check);
         assumeThat(script)

@@ -155,7 +155,8 @@ final class TlsIT {
         Path config = directory.resolve("n1.yaml");
         NodeConfigWriter.write(cluster.node("n1").config(), config);
         assertThat(run(0, "status", "--config", config, "--deadline", "50s")).contains("leader");
-        assertThat(run(0, "status", "--self", "--config", config, "--deadline", "50s")).contains("n1");
+        assertThat(run(0, "status", "--self", "--config", config, "--deadline", "50s"))
+                .contains("n1");
         // By a client's:
         Object[] trader = {
             "--nodes",

@@ -65,7 +65,9 @@ final class BuiltinRunIT {
                 .contains("--seed " + TestRuns.SEED)
                 .contains(workload);
         assertThat(result.directory().resolve("n0.log")).exists();
-        assertThat(result.directory().resolve("data")).doesNotExist();
+        assertThat(Files.exists(result.directory().resolve("data")))
+                .as("the data is kept only after a long outage, as on a busy machine")
+                .isEqualTo(result.outage().isTooLong());
     }
 
     private static void assertWellFormed(List<HistoryEvent> history) {

@@ -82,7 +82,8 @@ final class BackupIT {
         assertThat(List.of(before, leader())) // it may have changed
                 .anyMatch(node -> !backup.out().contains("taken from " + node + " "));
         Path piped = directory.resolve("piped.backup");
-        Process pipe = run(ProcessBuilder.Redirect.to(piped.toFile()), "backup", "-", "--config", config, "--deadline", "50s");
+        Process pipe =
+                run(ProcessBuilder.Redirect.to(piped.toFile()), "backup", "-", "--config", config, "--deadline", "50s");
         assertThat(exitCode(pipe)).as(errors(pipe)).isZero();
         assertThat(CommandRun.of("verify", piped.toString()).exitCode()).isZero();
         refusesFullTargetsAndDamagedFiles(config, file);
