@@ -31,12 +31,15 @@ public final class VoteBackupFile implements AutoCloseable {
 
     private static final long NO_CANDIDATE = 0;
 
-    private final FileChannel file;
+    private final Path path;
     private final Path segments;
+    private FileChannel file;
     private StoredVote newest;
     private long version;
+    private boolean isClosed;
 
-    private VoteBackupFile(FileChannel file, Path segments, StoredVote newest) {
+    private VoteBackupFile(Path path, FileChannel file, Path segments, StoredVote newest) {
+        this.path = path;
         this.file = file;
         this.segments = segments;
         this.newest = newest;
@@ -64,10 +67,10 @@ public final class VoteBackupFile implements AutoCloseable {
                 directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
         try {
             Slot slot = newestSlot(file);
-            VoteBackupFile record = new VoteBackupFile(file, segments, stored);
+            VoteBackupFile record = new VoteBackupFile(directory.resolve(FILE), file, segments, stored);
             record.version = slot == null ? 0 : slot.version();
-            record.store(false);
-            record.store(false); // overwrite both slots, so that an older vote cannot resurface
+            record.store(stored, false);
+            record.store(stored, false); // overwrite both slots, so that an older vote cannot resurface
             return record;
         } catch (IOException e) {
             file.close();
@@ -147,14 +150,17 @@ public final class VoteBackupFile implements AutoCloseable {
     /** Backs up a vote that Ratis has stored. The candidate learns of the vote only after this returns. */
     synchronized void write(StoredVote vote) throws IOException {
         if (vote.isAfter(newest)) {
-            newest = vote;
-            store(false);
+            // Ratis interrupts a candidate's threads when its election times out, which closes the channel.
+            if (!file.isOpen() && !isClosed) {
+                file = FileChannel.open(path, StandardOpenOption.WRITE);
+            }
+            store(vote, false);
         }
     }
 
-    private void store(boolean isFileIntact) throws IOException {
-        version++;
-        Slot slot = new Slot(version, newest.term(), number(newest.candidate()), isFileIntact ? 1 : 0);
+    /** After a failure, the next write goes to the same slot, so the other one stays intact. */
+    private void store(StoredVote vote, boolean isFileIntact) throws IOException {
+        Slot slot = new Slot(version + 1, vote.term(), number(vote.candidate()), isFileIntact ? 1 : 0);
         ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES)
                 .putLong(slot.version())
                 .putLong(slot.term())
@@ -162,19 +168,22 @@ public final class VoteBackupFile implements AutoCloseable {
                 .putLong(slot.intact())
                 .putLong(checksum(slot))
                 .flip();
-        long at = (version & 1) * SLOT_BYTES;
+        long at = (slot.version() & 1) * SLOT_BYTES;
         while (bytes.hasRemaining()) {
             file.write(bytes, at + bytes.position());
         }
         file.force(false);
+        version = slot.version();
+        newest = vote;
     }
 
     /** Records whether Ratis's file is intact, and closes the backup. Ratis must have stopped. */
     @Override
     public synchronized void close() throws IOException {
-        try (file) {
-            if (file.isOpen()) {
-                store(Files.exists(segments.resolve(StoredVote.FILE)) && !StoredVote.isEmptied(segments));
+        isClosed = true;
+        try (FileChannel last = file) {
+            if (last.isOpen()) {
+                store(newest, Files.exists(segments.resolve(StoredVote.FILE)) && !StoredVote.isEmptied(segments));
             }
         }
     }

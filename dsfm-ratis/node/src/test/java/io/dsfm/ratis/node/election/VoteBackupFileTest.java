@@ -1,10 +1,12 @@
 package io.dsfm.ratis.node.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.raft.storage.StoredVote;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +36,20 @@ final class VoteBackupFileTest {
 
         assertThat(kept).isNotNull();
         assertThat(kept.candidate()).isNotEqualTo(StoredVote.NO_VOTE).isNotIn("n1", "n2", "n3");
+    }
+
+    @Test
+    void anInterruptFailsOnlyOneWrite() throws Exception {
+        try (VoteBackupFile backup = VoteBackupFile.start(directory, directory.resolve("segments"))) {
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> backup.write(new StoredVote(1, "n1"))).isInstanceOf(IOException.class);
+            assertThat(Thread.interrupted()).isTrue();
+
+            for (StoredVote vote : List.of(new StoredVote(1, "n1"), new StoredVote(2, "n2"))) {
+                backup.write(vote);
+                assertThat(VoteBackupFile.read(directory, List.of("n1", "n2"))).isEqualTo(vote);
+            }
+        }
     }
 
     /** Ratis replaces its file without forcing the directory: the one before may be there again. */
