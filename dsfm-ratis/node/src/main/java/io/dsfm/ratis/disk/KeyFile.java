@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
 
 /**
  * Keeps a replica's idempotency keys in a scratch file, and reuses the slots of freed chunks. The file is created for the
- * first chunk and unlinked at once, so a crash leaves nothing behind.
+ * first chunk and unlinked immediately, so a crash leaves nothing behind.
  *
  * <p>Threading: a background thread owns the slots and writes. {@link #store} blocks only if that thread is far behind.
  *
