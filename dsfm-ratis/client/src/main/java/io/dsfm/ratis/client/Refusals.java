@@ -63,6 +63,8 @@ final class Refusals {
             case MISSING_QUERY -> Right.QUERY;
             case MISSING_FOLLOW -> Right.FOLLOW;
             case MISSING_ADMINISTER -> Right.ADMINISTER;
+            case MISSING_INSPECT -> Right.INSPECT;
+            case MISSING_DEPLOY -> Right.DEPLOY;
             // no grantable right allows using another name's client id
             case MISSING_CLIENT_ID, MISSING_RIGHT_UNSPECIFIED, UNRECOGNIZED -> null;
         };

@@ -9,7 +9,11 @@ public enum Right {
     /** Subscribe to the result stream. */
     FOLLOW,
     /** Run administrative commands, such as leadership transfer, snapshots and backups. */
-    ADMINISTER;
+    ADMINISTER,
+    /** Read a service's tables and pending timers, and the requests behind results. */
+    INSPECT,
+    /** Send a jar to the nodes, which then run its code. */
+    DEPLOY;
 
     /** Returns the name used in configurations, messages and metrics, such as {@code submit}. */
     public String text() {

@@ -48,6 +48,8 @@ public final class Denials {
             case QUERY -> MissingRight.MISSING_QUERY;
             case FOLLOW -> MissingRight.MISSING_FOLLOW;
             case ADMINISTER -> MissingRight.MISSING_ADMINISTER;
+            case INSPECT -> MissingRight.MISSING_INSPECT;
+            case DEPLOY -> MissingRight.MISSING_DEPLOY;
         };
     }
 
