@@ -75,6 +75,7 @@
         <grpc.version>1.86.0</grpc.version>
         <guava.version>33.7.2-jre</guava.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
+        <fastcsv.version>4.4.0</fastcsv.version>
         <jackson.version>2.22.4</jackson.version>
         <jgrapht.version>1.5.2</jgrapht.version>
         <jctools.version>4.0.7</jctools.version>
@@ -359,6 +360,11 @@
                 <groupId>com.google.guava</groupId>
                 <artifactId>guava</artifactId>
                 <version>${guava.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>de.siegmar</groupId>
+                <artifactId>fastcsv</artifactId>
+                <version>${fastcsv.version}</version>
             </dependency>
             <dependency>
                 <groupId>info.picocli</groupId>

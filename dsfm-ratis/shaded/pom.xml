@@ -119,6 +119,10 @@
                                 <shadedPattern>io.dsfm.shaded.com.google.protobuf</shadedPattern>
                             </relocation>
                             <relocation>
+                                <pattern>de.siegmar</pattern>
+                                <shadedPattern>io.dsfm.shaded.de.siegmar</shadedPattern>
+                            </relocation>
+                            <relocation>
                                 <pattern>io.netty</pattern>
                                 <shadedPattern>io.dsfm.shaded.io.netty</shadedPattern>
                             </relocation>

@@ -45,6 +45,7 @@
                             <include>ch.qos.logback:*</include>
                             <include>com.fasterxml.jackson.core:jackson-annotations</include>
                             <include>com.fasterxml.jackson.core:jackson-databind</include>
+                            <include>de.siegmar:*</include>
                             <include>info.picocli:*</include>
                         </includes>
                     </artifactSet>

@@ -20,7 +20,7 @@ final class NodeClassPathIT {
     private static final Pattern NODE =
             Pattern.compile("^(android|ch/qos|com/codahale|com/fasterxml|com/google/protobuf|io/dsfm"
                     + "|io/netty|io/prometheus|org/HdrHistogram|org/agrona|org/apache/ratis|org/jctools|org/jspecify|org/slf4j"
-                    + "|org/snakeyaml|picocli)/");
+                    + "|org/snakeyaml|picocli|de/siegmar)/");
 
     private static final List<String> LAB = List.of(
             "io/dsfm/demo/",
