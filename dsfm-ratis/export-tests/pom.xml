@@ -60,6 +60,11 @@
             <artifactId>dsfm-service</artifactId>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
+            <scope>test</scope>
+        </dependency>
         <!-- The broker, which runs from the tests' class path. -->
         <dependency>
             <groupId>org.apache.kafka</groupId>

@@ -265,10 +265,30 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheApiPortKnowsGrpcAndServices = noClasses()
             .that()
+            .resideOutsideOfPackage(EXPORT + ".worker")
+            .and()
             .resideOutsideOfPackage(RATIS + "api..")
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                     RATIS + "api..", "io.grpc..", "com.google.common..", "com.google.gson..", "io.dsfm.service.."));
+
+    @ArchTest
+    static final ArchRule workersKnowOnlyTheClientAndServices = classes()
+            .that()
+            .resideInAPackage(EXPORT + ".worker")
+            .should()
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                    EXPORT,
+                    EXPORT + ".worker",
+                    RATIS + "client",
+                    RATIS + "config",
+                    RATIS + "stream",
+                    RATIS + "tls",
+                    "io.dsfm.service..",
+                    "com.google.protobuf",
+                    "java..",
+                    "org.jspecify..",
+                    "org.slf4j"));
 
     /** It reaches the group as a client does, and its node only through {@code node.api}. */
     @ArchTest

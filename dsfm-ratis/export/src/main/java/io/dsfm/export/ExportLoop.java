@@ -207,6 +207,11 @@ final class ExportLoop {
             throw otherHistory(String.valueOf(e.getMessage()));
         }
         List<StreamResult> batch = subscription.upTo(versions.checkedSequence());
+        if (!batch.isEmpty() && sink.isFull()) {
+            batch = List.of();
+            progress.onRole(role); // the group is not the cause of this wait
+            feed.sleep(STEP_MILLIS);
+        }
         long startMillis = feed.millis();
         if (!batch.isEmpty()) {
             write(batch, id);

@@ -52,7 +52,7 @@ final class GroupFeed implements Feed {
                 : ResultStream.open(
                         builder.from(position.sequence() + 1).build(),
                         SocketTransport.INSTANCE,
-                        position.chainDigest(),
+                        position.chainDigest() == Position.UNKNOWN_DIGEST ? null : position.chainDigest(),
                         () -> {});
     }
 

@@ -7,4 +7,8 @@ package io.dsfm.export;
  * @param sequence the result's sequence
  * @param chainDigest the digest of all outputs up to and including that result
  */
-public record Position(String groupId, long sequence, long chainDigest) {}
+public record Position(String groupId, long sequence, long chainDigest) {
+
+    /** Internal: the digest of a worker's position whose result was never read. It is not compared. */
+    public static final long UNKNOWN_DIGEST = Long.MIN_VALUE;
+}

@@ -37,6 +37,11 @@ public interface Sink {
      */
     void write(List<StreamResult> results, Checkpoint checkpoint) throws SinkException;
 
+    /** Applies backpressure: while this is true, the exporter only renews its lease. */
+    default boolean isFull() {
+        return false;
+    }
+
     /** Closes all connections, and abandons an open transaction. The next call connects again. */
     void disconnect();
 }

@@ -8,12 +8,13 @@ import io.dsfm.export.system.shop.Decision;
 import io.dsfm.export.system.shop.OrderId;
 import io.dsfm.export.system.shop.PlaceRequest;
 import io.dsfm.export.system.shop.ShopProto;
+import io.dsfm.export.worker.Worker;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.ResultStream;
-import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.embedded.EmbeddedNode;
-import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.Services;
 import io.dsfm.service.client.ServiceCodec;
@@ -22,8 +23,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,20 +42,18 @@ final class SideEffectsPageIT {
         boolean authorize(String key, PlaceRequest order);
     }
 
-    record Worker(ServiceCodec codec, Bank bank, GroupClient client) {
-
-        void handle(StreamResult result) {
-            for (AuthorizationRequested request : codec.events(result, AuthorizationRequested.class)) {
-                String key = "order-" + request.getId();
-                boolean isApproved = bank.authorize(key, request.getOrder());
-                Decision decision = Decision.newBuilder()
-                        .setId(request.getId())
-                        .setApproved(isApproved)
-                        .build();
-                client.submit(codec.encode("Decide", decision), SubmitOptions.DEFAULT.withIdempotencyKey(key))
-                        .join();
-            }
-        }
+    private static Worker worker(Bank bank, List<HostPort> addresses, Path directory) {
+        ServiceCodec codec = ServiceCodec.of(ShopProto.class);
+        Worker worker = Worker.builder("payments", codec, AuthorizationRequested.class, (request, key) -> {
+                    boolean isApproved = bank.authorize(key, request.getOrder());
+                    Decision decision = Decision.newBuilder()
+                            .setId(request.getId())
+                            .setApproved(isApproved)
+                            .build();
+                    return codec.encode("Decide", decision);
+                })
+                .build(StreamOptions.builder(addresses).build(), directory);
+        return worker;
     }
 
     @Test
@@ -72,29 +71,31 @@ final class SideEffectsPageIT {
     void aRepeatedEventLeadsToOneDecision(@TempDir Path directory) throws Exception {
         List<Integer> ports = FreePorts.find(2);
         ServiceCodec codec = ServiceCodec.of(ShopProto.class);
-        List<String> keys = new ArrayList<>();
+        List<String> keys = new CopyOnWriteArrayList<>();
         Bank bank = (key, order) -> keys.add(key);
         try (EmbeddedNode node = EmbeddedNode.builder()
                         .group("shop")
                         .node("n1")
                         .member("n1", "127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1))
-                        .dataDirectory(directory)
+                        .dataDirectory(directory.resolve("node"))
                         .variants(Services.variant(Shop.class, "heap"))
                         .start();
                 GroupClient customer = connect(node);
                 ResultStream stream =
                         ResultStream.open(node.streamOptions().from(1).build())) {
             customer.submit(codec.encode("Place", ORDER)).join();
-            StreamResult placed = stream.take();
+            stream.take();
 
             for (int start = 0; start < 2; start++) {
-                try (GroupClient client = connect(node)) {
-                    new Worker(codec, bank, client).handle(placed);
-                }
+                Worker worker =
+                        worker(bank, node.streamOptions().build().addresses(), directory.resolve("position" + start));
+                WorkerIT.runInBackground(worker);
+                Await.until("the answer", () -> worker.status().finished() == 1);
+                worker.stop();
             }
             customer.submit(codec.encode("Place", ORDER)).join();
 
-            assertThat(keys).containsExactly("order-1", "order-1");
+            assertThat(keys).containsExactly(keys.get(0), keys.get(0));
             assertThat(codec.events(stream.take()))
                     .containsExactly(
                             Decision.newBuilder().setId(1).setApproved(true).build());

@@ -1,0 +1,149 @@
+package io.dsfm.export.worker;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.RefusedException;
+import io.dsfm.ratis.client.RefusedException.Reason;
+import io.dsfm.ratis.client.Release;
+import io.dsfm.ratis.client.SessionLostException;
+import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.service.wire.Reply;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the calls of a {@link Backlog}, and submits their answers.
+ *
+ * <p>Threading: each slot has a thread, which waits for the call on another thread, so that it can abandon the call.
+ */
+final class Attempts implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+    private static final Set<Reason> FINAL_REFUSALS = Set.of(Reason.KEY_REUSED, Reason.TOO_LARGE, Reason.INVALID);
+    private static final long BACKOFF_MILLIS_FIRST = 100;
+    /** Bounds the calls that ignore their interrupt. Any further one keeps its slot until it returns. */
+    private static final int ABANDONED_MAX = 256;
+
+    private final Backlog backlog;
+    private final StreamOptions group;
+    private final int slots;
+    private final Duration timeout;
+    private final Duration backoff;
+    private final Semaphore abandoned = new Semaphore(ABANDONED_MAX);
+    private final ExecutorService threads = Executors.newCachedThreadPool(work -> {
+        Thread thread = new Thread(work, "dsfm-worker");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private @Nullable GroupClient client;
+
+    Attempts(Backlog backlog, StreamOptions group, int slots, Duration timeout, Duration backoff) {
+        this.backlog = backlog;
+        this.group = group;
+        this.slots = slots;
+        this.timeout = timeout;
+        this.backoff = backoff;
+    }
+
+    void start() {
+        for (int i = 0; i < slots; i++) {
+            var unused = threads.submit(() -> {
+                while (!threads.isShutdown()) {
+                    attempt(backlog.take());
+                }
+                return null;
+            });
+        }
+    }
+
+    private void attempt(Backlog.Task task) {
+        try {
+            byte[] answer = call(task);
+            task.call = () -> answer;
+            String rejection = answer == null ? null : submit(task, answer);
+            if (rejection != null) {
+                LOG.warn("the answer was rejected, and is not retried: {}, cause={}", task, rejection);
+            }
+            backlog.onFinished(task, rejection == null);
+        } catch (Exception | OutOfMemoryError e) { // the latter if no thread can be created
+            backlog.onFailed(task, e instanceof ExecutionException ? e.getCause() : e);
+            if (Integer.bitCount(task.failures) == 1 && !threads.isShutdown()) {
+                LOG.warn("the attempt failed, retrying: {}", task.problem);
+            }
+            long millis = Math.min(backoff.toMillis(), BACKOFF_MILLIS_FIRST << Math.min(task.failures - 1, 20));
+            millis -= ThreadLocalRandom.current().nextLong(millis / 4 + 1);
+            CompletableFuture.delayedExecutor(millis, MILLISECONDS, Runnable::run)
+                    .execute(() -> backlog.retry(task));
+        }
+    }
+
+    private byte @Nullable [] call(Backlog.Task task) throws Exception {
+        var call = new FutureTask<>(task.call);
+        CompletableFuture<Void> returned = CompletableFuture.runAsync(call, threads);
+        try {
+            return call.get(timeout.toMillis(), MILLISECONDS);
+        } catch (TimeoutException e) {
+            call.cancel(true);
+            var unused = abandoned.tryAcquire() ? returned.thenRun(abandoned::release) : returned.get();
+            throw new TimeoutException("the call timed out: timeoutMillis=" + timeout.toMillis());
+        }
+    }
+
+    /** Returns why the answer was rejected, or null. It waits for the commit, because the position moves next. */
+    private @Nullable String submit(Backlog.Task task, byte[] answer) throws Exception {
+        GroupClient used = client(task.before.groupId());
+        try {
+            var result = used.submit(answer, new SubmitOptions(Release.COMMITTED, null, task.key, ""));
+            Reply reply = Reply.decode(ByteBuffer.wrap(result.get().reply()));
+            return reply.code() == null ? null : reply.toString();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RefusedException refused && FINAL_REFUSALS.contains(refused.reason())) {
+                return refused.reason() == Reason.KEY_REUSED ? "it differs from the first one" : refused.getMessage();
+            }
+            if (e.getCause() instanceof SessionLostException) {
+                discard(used);
+            }
+            throw e;
+        }
+    }
+
+    private synchronized GroupClient client(String groupId) throws InterruptedException {
+        if (threads.isShutdown()) {
+            throw new InterruptedException();
+        }
+        if (client == null) {
+            var options = ClientOptions.builder(group.addresses()).group(group.group());
+            client = GroupClient.connect(
+                    options.groupId(groupId).tls(group.tls()).build());
+        }
+        return client;
+    }
+
+    private synchronized void discard(@Nullable GroupClient used) {
+        if (used != null && used == client) {
+            client = null;
+            used.close();
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        threads.shutdownNow();
+        discard(client);
+    }
+}

@@ -1,0 +1,180 @@
+package io.dsfm.export.worker;
+
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
+import io.dsfm.export.ExportStatus;
+import io.dsfm.export.Position;
+import io.dsfm.ratis.stream.StreamResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unfinished events, and which of them is attempted next. Finished events take no memory.
+ *
+ * <p>Threading: thread-safe.
+ */
+final class Backlog {
+
+    static final Duration LEASE = Duration.ofSeconds(4);
+    static final Position START = new Position("", 0, Position.UNKNOWN_DIGEST);
+
+    private static final int EVENTS_MAX = 10_000;
+    private static final long BYTES_MAX = 32 << 20;
+
+    private final Set<Task> pending = new LinkedHashSet<>();
+    private final Queue<Task> fresh = new ArrayDeque<>();
+    private final Queue<Task> due = new ArrayDeque<>();
+    /** Retries get half of the slots, so that calls that always time out leave room for new events. */
+    private final int retryingMax;
+
+    private Position head = START;
+    private long bytes;
+    private int running;
+    private int retrying;
+    private long leaseEndNanos = System.nanoTime();
+    private boolean isDraining;
+    private long finished;
+    private long rejected;
+    private long failures;
+
+    /** One event. Between {@link #take} and the end of the attempt, only the attempt's thread writes to it. */
+    static final class Task {
+        final String key;
+        final Instant time;
+        final int bytes;
+        /** Replaced by its answer once it has succeeded. */
+        Callable<byte @Nullable []> call;
+        /** The position before the event's result. */
+        Position before = START;
+        /** The number of events that were read before this one. */
+        long number;
+
+        int failures;
+        String problem = "";
+
+        Task(String key, StreamResult result, int bytes, Callable<byte @Nullable []> call) {
+            this.key = key;
+            this.time = Instant.EPOCH.plusNanos(result.timestampNanos());
+            this.bytes = bytes;
+            this.call = call;
+        }
+
+        @Override
+        public String toString() {
+            return "sequence=" + (before.sequence() + 1) + ", key=" + key;
+        }
+    }
+
+    Backlog(int concurrency) {
+        retryingMax = Math.max(1, concurrency / 2);
+    }
+
+    /** Forgets all events. Attempts that still run are not retried. */
+    synchronized void reset(Position position) {
+        List.of(pending, fresh, due).forEach(Collection::clear);
+        bytes = 0;
+        head = position;
+    }
+
+    /** Adds the unfinished events of the next result. */
+    synchronized void add(Position result, List<Task> tasks) {
+        for (Task task : tasks) {
+            task.before = new Position(result.groupId(), result.sequence() - 1, head.chainDigest());
+            pending.add(task);
+            fresh.add(task);
+            bytes += task.bytes;
+            notify();
+        }
+        head = result;
+    }
+
+    /** Returns the last result that was read. */
+    synchronized Position head() {
+        return head;
+    }
+
+    synchronized List<Task> pending() {
+        return List.copyOf(pending);
+    }
+
+    synchronized boolean isFull() {
+        return pending.size() >= EVENTS_MAX || bytes >= BYTES_MAX;
+    }
+
+    /** Lets attempts start until this time. */
+    synchronized void onLease(long endNanos) {
+        leaseEndNanos = endNanos;
+        notifyAll();
+    }
+
+    synchronized Task take() throws InterruptedException {
+        while (true) {
+            Queue<Task> next = retrying < retryingMax && !due.isEmpty() ? due : fresh;
+            if (!next.isEmpty() && !isDraining && leaseEndNanos - System.nanoTime() > 0) {
+                running++;
+                retrying += next == due ? 1 : 0;
+                return next.remove();
+            }
+            wait();
+        }
+    }
+
+    synchronized void onFinished(Task task, boolean isAccepted) {
+        endAttempt(task);
+        bytes -= pending.remove(task) ? task.bytes : 0;
+        finished++;
+        rejected += isAccepted ? 0 : 1;
+    }
+
+    synchronized void onFailed(Task task, Throwable cause) {
+        endAttempt(task);
+        failures++;
+        task.failures++;
+        task.problem = task + ", attempts=" + task.failures + ", cause=" + cause;
+    }
+
+    synchronized void retry(Task task) {
+        if (pending.contains(task)) {
+            due.add(task);
+            notify();
+        }
+    }
+
+    private void endAttempt(Task task) {
+        running--;
+        retrying -= task.failures > 0 ? 1 : 0;
+        if (isDraining) {
+            notifyAll();
+        }
+    }
+
+    /** Starts no more attempts, and waits for the running ones. */
+    synchronized void drain(Duration timeout) {
+        isDraining = true;
+        long endNanos = System.nanoTime() + timeout.toNanos();
+        try {
+            while (running > 0 && endNanos - System.nanoTime() > 0) {
+                NANOSECONDS.timedWait(this, endNanos - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    synchronized WorkerStatus status(ExportStatus stream) {
+        Task first = pending.isEmpty() ? null : pending.iterator().next();
+        long sequence = (first == null ? head : first.before).sequence();
+        Duration age = first == null ? Duration.ZERO : Duration.between(first.time, Instant.now());
+        var failing = pending.stream().filter(task -> task.failures > 0).findFirst();
+        String problem = failing.map(task -> task.problem).orElse("");
+        return new WorkerStatus(stream, sequence, pending.size(), age, finished, rejected, failures, problem);
+    }
+}
