@@ -33,6 +33,7 @@ final class BuiltInCommands {
         BY_NAME.put("prepare", PrepareCommand.class);
         BY_NAME.put(WarmUpCommand.NAME, WarmUpCommand.class);
         BY_NAME.put("new", NewCommand.class);
+        BY_NAME.put("dev", DevCommand.class);
     }
 
     private BuiltInCommands() {}

@@ -14,7 +14,9 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.StatusUtil;
 import io.dsfm.ratis.jar.ApplicationClassPath;
 import java.net.URL;
+import java.util.List;
 import java.util.Map;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures Logback to write to standard error, unless the program or the application has its own {@code logback.xml}.
@@ -65,6 +67,18 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
                             own);
         }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Shows the application's INFO lines, but not those of DSFM and its libraries. */
+    static void showApplication() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
+                && LogLevel.current().equals("WARN")) {
+            context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
+            // Ratis complains about every quick restart, and the node reports real failures itself.
+            context.getLogger("org.apache.ratis").setLevel(Level.OFF);
+            List.of("io.dsfm.ratis", "io.netty", "io.grpc")
+                    .forEach(name -> context.getLogger(name).setLevel(Level.WARN));
+        }
     }
 
     private static boolean tryRead(URL file, LoggerContext context) {

@@ -73,8 +73,7 @@ final class NewCommand extends DsfmCommand {
         }
         print("Created the application '" + name + "' in " + directory + ". Next:");
         print("  cd " + SampleFolder.quoted(directory.toString()));
-        print("  mvn -q package");
-        print("  ./dsfm node --config n1.yaml   # likewise n2.yaml and n3.yaml, each in its own terminal");
+        print("  ./dsfm dev   # runs one node, and reloads it when you save a file");
         print("See README.md in that directory for more.");
         return ExitCode.OK.code();
     }

@@ -34,7 +34,7 @@ final class NewCommandTest {
                 CommandRun.of("new", folder.toString(), "--sample", sample.folder(), "--package", "org.acme.app");
 
         assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(run.out()).contains("the application 'my-app'").contains("mvn -q package");
+        assertThat(run.out()).contains("the application 'my-app'").contains("./dsfm dev");
         for (Path file : files(folder)) {
             if (file.toString().endsWith(".jar")
                     || (sample == Sample.LEDGER && file.toString().endsWith(".pom"))) {

@@ -37,9 +37,9 @@ final class Terminal implements AutoCloseable {
 
     private static final Path LAUNCHER = Path.of("../../dsfm");
     private static final Path BASH = Path.of("/bin/bash");
-    /** The API, Raft, client and HTTP ports of the samples' three nodes. */
+    /** The API, Raft, client and HTTP ports of the samples' three nodes, and of {@code dsfm dev}. */
     private static final List<String> FIXED_PORTS = Stream.of("610", "710", "810", "910")
-            .flatMap(prefix -> Stream.of(prefix + 1, prefix + 2, prefix + 3))
+            .flatMap(prefix -> Stream.of(prefix + 0, prefix + 1, prefix + 2, prefix + 3))
             .toList();
 
     private static final Pattern PORT =
@@ -195,6 +195,9 @@ final class Terminal implements AutoCloseable {
         Map<String, Integer> ports = choosePorts();
         for (int i = 0; i < commands.size(); i++) {
             String line = PORT.matcher(commands.get(i).line()).replaceAll(port -> "" + ports.get(port.group()));
+            line = line.replace(
+                    "./dsfm dev ",
+                    "./dsfm dev --port %d --client-port %d ".formatted(ports.get("6100"), ports.get("8100")));
             script.append("echo '<<<").append(i).append("'\n");
             script.append(line.replace("./dsfm node ", "./dsfm node --no-warm-up "));
             script.append("\nexit_code=$?; echo \">>>").append(i).append(":$exit_code\"\n");

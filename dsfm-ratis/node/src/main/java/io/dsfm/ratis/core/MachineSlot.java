@@ -49,7 +49,7 @@ final class MachineSlot {
         open.add(machine);
     }
 
-    private void run(StateMachine next, int nextVersion) {
+    void run(StateMachine next, int nextVersion) {
         machine = next;
         revertible = next instanceof Revertible can ? can : null;
         pipelined = next instanceof PipelinedMachine remote ? remote : null;

@@ -92,6 +92,11 @@ public final class Replica implements AutoCloseable {
         digests = schedule;
     }
 
+    /** Continues with another machine, outside the log. Both machines are closed with the replica. */
+    public void replaceMachine(StateMachine next, int version) {
+        slot.run(next, version);
+    }
+
     /** Returns the running state machine, for a caller that is done with the replica. */
     public StateMachine machine() {
         return slot.machine();

@@ -1,18 +1,37 @@
 package io.dsfm.ratis.directory;
 
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes directory trees. */
+/** Copies and deletes directory trees. */
 public final class FileTree {
 
     private FileTree() {}
+
+    /** Copies the files of a tree, if it exists. */
+    public static void copy(Path from, Path to) throws IOException {
+        for (Path file : files(from)) {
+            Path copy = to.resolve(from.relativize(file));
+            Files.createDirectories(copy.getParent());
+            Files.copy(file, copy);
+        }
+    }
+
+    /** Lists the regular files of a tree, following symbolic links; none if the tree does not exist. */
+    public static List<Path> files(Path root) throws IOException {
+        try (Stream<Path> all = Files.exists(root) ? Files.walk(root, FileVisitOption.FOLLOW_LINKS) : Stream.empty()) {
+            return all.filter(Files::isRegularFile).toList();
+        }
+    }
 
     /** Deletes a file or directory tree if it exists. Symbolic links are deleted, never followed. */
     public static void delete(Path root) throws IOException {

@@ -31,7 +31,8 @@ public final class ApplicationClassPath {
     private final List<Path> entries;
     private @Nullable ClassLoader loader;
 
-    ApplicationClassPath(String classPath) {
+    /** Creates a class path with a class loader of its own. */
+    public ApplicationClassPath(String classPath) {
         entries = classPath.isEmpty()
                 ? List.of()
                 : Stream.of(classPath.split(File.pathSeparator, -1))

@@ -30,7 +30,8 @@ public final class Variants {
         return all(new ApplicationClassPath(System.getProperty(ApplicationClassPath.PROPERTY, "")));
     }
 
-    static List<StateMachineProvider> all(ApplicationClassPath application) {
+    /** Like {@link #all()}, for another class path. The application's variants are {@link VariantJar}s. */
+    public static List<StateMachineProvider> all(ApplicationClassPath application) {
         ClassLoader own = application.loader().orElse(null);
         List<StateMachineProvider> all = new ArrayList<>();
         for (StateMachineProvider provider : application.services(StateMachineProvider.class)) {

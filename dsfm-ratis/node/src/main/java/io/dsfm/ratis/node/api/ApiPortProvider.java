@@ -21,4 +21,9 @@ public interface ApiPortProvider {
     default TextFormat textFormat(byte[] schema) {
         throw new IllegalArgumentException("this port knows no schemas");
     }
+
+    /** Returns the path and body of a JSON call that suits a schema, as arguments of curl. */
+    default String exampleCall(byte[] schema) {
+        return "/grpc.health.v1.Health/Check -d '{}'";
+    }
 }

@@ -72,6 +72,11 @@ public final class ApiPorts {
         }
     }
 
+    /** See {@link ApiPortProvider#exampleCall}. */
+    public static String exampleCall(NodeConfig config, byte[] schema) throws ConfigException {
+        return find(config, Installed.LOADER).get().exampleCall(schema);
+    }
+
     static ApiPort start(ApiHost host, ClassLoader loader) throws ConfigException {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();

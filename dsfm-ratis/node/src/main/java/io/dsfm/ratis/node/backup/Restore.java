@@ -108,7 +108,7 @@ public final class Restore {
                                                 + replay.sequence()));
             }
             long identity = identity(backup.header(), replica);
-            write(directory.path(), replica, identity);
+            write(config, replica, identity);
             directory.finish(replica.version());
             return new Restored(
                     backup.header().origin(),
@@ -153,15 +153,19 @@ public final class Restore {
         return identity == JoinState.NO_IDENTITY || identity == JoinState.FIRST_FORMAT ? ~identity : identity;
     }
 
-    private void write(Path directory, Replica replica, long identity) throws IOException {
+    /** Writes a state and a group id into the configured data directory, which must be a {@link RestoredDirectory}. */
+    public static void write(NodeConfig config, Replica replica, long identity) throws IOException {
+        Path directory = config.dataDirectory();
         RaftDirectory group = RaftDirectory.of(directory, config.group());
         Path snapshots = Files.createDirectories(group.snapshots());
         Path segments = Files.createDirectories(group.segments());
-        SnapshotFile.write(
-                group.snapshot(new EntryId(replica.lastTerm(), replica.lastIndex()))
-                        .file(),
-                new SnapshotFile.Identity(config.group(), config.application(), replica.version()),
-                replica::writeSnapshot);
+        if (replica.lastIndex() > 0) {
+            SnapshotFile.write(
+                    group.snapshot(new EntryId(replica.lastTerm(), replica.lastIndex()))
+                            .file(),
+                    new SnapshotFile.Identity(config.group(), config.application(), replica.version()),
+                    replica::writeSnapshot);
+        }
         new StoredVote(firstTerm(replica), StoredVote.NO_VOTE).write(segments);
         JoinStateFile.write(
                 directory, new JoinState(JoinStatus.FULL, JoinStateFile.newDirectoryId(), identity, Set.of()));

@@ -1,0 +1,103 @@
+package io.dsfm.ratis.cli;
+
+import io.dsfm.ratis.directory.FileTree;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.spi.ToolProvider;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code dsfm dev}: runs the project in the working directory, and reloads it after each change. */
+@Command(name = "dev", description = "Runs this Maven project on one node, and reloads it when you save a file.")
+final class DevCommand extends DsfmCommand {
+
+    private static final long POLL_MILLIS = 100;
+
+    @Option(names = "--port", paramLabel = "PORT", description = "The API port (default: 6100).")
+    private int port = 6100;
+
+    @Option(names = "--client-port", paramLabel = "PORT", description = "The client port (default: 8100).")
+    private int clientPort = 8100;
+
+    @Option(names = "--reset", description = "Delete the data of earlier runs, which is in .dsfm-dev.")
+    private boolean resets;
+
+    @Override
+    public Integer call() throws Exception {
+        if (!Files.exists(DevProject.POM) || !Files.exists(Path.of("src/main"))) {
+            throw usageError("no pom.xml with src/main here; go to your service's folder, or run 'dsfm new'");
+        }
+        if (ToolProvider.findFirst("javac").isEmpty()) {
+            throw usageError("no compiler in " + System.getProperty("java.home") + "; set JAVA_HOME to a JDK");
+        }
+        try (FileOutputStream lock = new FileOutputStream(Files.createDirectories(DevNode.HOME) + "/lock")) {
+            if (lock.getChannel().tryLock() == null) {
+                throw usageError("another 'dsfm dev' is running in this project; stop it first");
+            }
+            String api = requireFree("--port", port);
+            String clients = requireFree("--client-port", clientPort);
+            Files.writeString(DevNode.HOME.resolve(".gitignore"), "*\n");
+            Files.writeString(
+                    DevNode.HOME.resolve("running"), ProcessHandle.current().pid() + " " + clients + "\n");
+            for (String name : resets ? List.of("current", "a", "b") : List.<String>of()) {
+                FileTree.delete(DevNode.HOME.resolve(name));
+            }
+            LogConfigurator.showApplication();
+            DevNode node = new DevNode(api, clients);
+            try (NodeShutdown shutdown = NodeShutdown.install(node::stop, Duration.ofSeconds(15), err())) {
+                return watch(node, api, clients);
+            }
+        } catch (IOException e) {
+            throw new CommandException(ExitCode.FAILED, "cannot use .dsfm-dev, which --reset clears: " + e, e);
+        }
+    }
+
+    private String requireFree(String option, int number) {
+        try (ServerSocket probe = new ServerSocket(number, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + probe.getLocalPort();
+        } catch (IOException | IllegalArgumentException e) {
+            throw usageError("cannot listen at port " + number + " (" + e.getMessage() + "); set " + option, e);
+        }
+    }
+
+    /** Polls, because the JDK's watch service misses changes on shared folders, and takes seconds on macOS. */
+    private int watch(DevNode node, String api, String clients) throws Exception {
+        DevProject project = new DevProject();
+        Map<Path, Object> built = Map.of();
+        String shown = null;
+        while (true) {
+            Map<Path, Object> sources = DevProject.sources();
+            Thread.sleep(POLL_MILLIS);
+            if (sources.equals(built) || !sources.equals(DevProject.sources())) {
+                continue;
+            }
+            built = sources;
+            print("building ...");
+            String outcome = "ready; save a file to reload, or press Ctrl-C to stop";
+            try {
+                Path directory = node.spare();
+                project.build(sources, directory);
+                node.switchTo(DevBuild.load(directory));
+            } catch (IOException | UncheckedIOException e) {
+                printError(String.valueOf(e.getMessage()));
+                outcome = "not reloaded; the last good build keeps serving";
+            }
+            String call = node.serve();
+            if (call != null && !call.equals(shown)) {
+                shown = call;
+                print("  curl -s --retry 9 --retry-connrefused -H 'content-type: application/json' http://" + api
+                        + call);
+                print("  export DSFM_NODES=" + clients + "   # for other dsfm commands");
+            }
+            print(call == null ? "not started; save a file to try again" : outcome);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.dsfm.ratis.replay;
+
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.directory.RestoredDirectory;
+import io.dsfm.ratis.disk.KeyFile;
+import io.dsfm.ratis.node.backup.Restore;
+import io.dsfm.ratis.node.join.JoinStateFile;
+import io.dsfm.ratis.node.results.store.OutcomeCodec;
+import io.dsfm.ratis.node.results.store.ResultStore;
+import io.dsfm.ratis.node.results.store.StoreLimits;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
+import io.dsfm.ratis.node.upgrade.version.StateTransfer;
+import io.dsfm.ratis.replay.stored.StoredData;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves the state of a stopped single-node group to another build. The old build replays its own log, and the new data
+ * directory gets only a snapshot and the results, so the new build cannot execute an old input.
+ *
+ * @param from the old data directory, which remains usable
+ * @param to the configuration with the new data directory
+ */
+public record CarryOver(Path from, StateMachineProvider old, NodeConfig to, StateMachineProvider next) {
+
+    /** Fills the new directory. An input on which the old build throws has no result, and is dropped with its successors. */
+    public void run() throws IOException, ConfigException, DamagedDataException {
+        run(Long.MAX_VALUE);
+    }
+
+    private void run(long throughSequence) throws IOException, ConfigException, DamagedDataException {
+        ResultStore results = new ResultStore(new StoreLimits(
+                16, 1 << 16, to.stream().diskResults(), to.stream().diskBytes()));
+        results.open(from.resolve("stream")); // it may lag behind the log
+        try (StoredData data = StoredData.open(from);
+                Replica replica = new ProviderVersions(List.of(old))
+                        .replica(old.specificationVersion(), 16 << 20, new KeyFile())) {
+            if (!data.snapshots().isEmpty()) {
+                SnapshotFile.read(
+                        data.snapshots().get(0).file(),
+                        SnapshotFile.Identity.of(data.identity()),
+                        replica::restoreSnapshot);
+            }
+            try {
+                data.log().read(replica.lastIndex() + 1, Long.MAX_VALUE, batch -> {
+                    replica.execute(batch, throughSequence, outcome -> {
+                        if (outcome.isNewResult()) {
+                            results.append(OutcomeCodec.encode(outcome));
+                        }
+                    });
+                    return replica.sequence() < throughSequence;
+                });
+            } catch (ExecutionException e) {
+                LoggerFactory.getLogger(CarryOver.class).warn("dropping the log from here on: {}", e.getMessage());
+                results.close();
+                run(replica.sequence() - 1); // lower each time
+                return;
+            }
+            write(replica);
+        } finally {
+            results.close();
+        }
+        FileTree.copy(from.resolve("stream"), to.dataDirectory().resolve("stream"));
+    }
+
+    private void write(Replica replica) throws IOException, ConfigException, DamagedDataException {
+        int version = next.specificationVersion();
+        StateMachine before = replica.machine();
+        replica.replaceMachine(next.create(), version);
+        if (replica.sequence() > 0) {
+            Builds.requireContinues(next, old.specificationVersion(), version);
+            StateTransfer.run(before, old.specificationVersion(), next, replica.machine(), version);
+        }
+        try (RestoredDirectory directory = RestoredDirectory.begin(to)) {
+            Restore.write(to, replica, JoinStateFile.find(from).orElseThrow().identity());
+            directory.finish(version);
+        }
+    }
+}
