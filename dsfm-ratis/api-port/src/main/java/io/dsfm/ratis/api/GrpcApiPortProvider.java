@@ -10,6 +10,7 @@ import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.List;
 
 /** Starts the API port for a node, which finds this class with {@link java.util.ServiceLoader}. */
 public final class GrpcApiPortProvider implements ApiPortProvider {
@@ -44,5 +45,12 @@ public final class GrpcApiPortProvider implements ApiPortProvider {
         } catch (IllegalArgumentException | IndexOutOfBoundsException noMethod) {
             return ApiPortProvider.super.exampleCall(schema);
         }
+    }
+
+    @Override
+    public List<MethodDescriptor> commands(byte[] schema) {
+        return Schema.decode(schema).service().getMethods().stream()
+                .filter(method -> !Schema.isQuery(method))
+                .toList();
     }
 }

@@ -41,10 +41,7 @@ final class CsvRows {
         this.columns = List.copyOf(columns);
         this.numeric = Set.copyOf(numeric);
         out.write('\ufeff');
-        csv = CsvWriter.builder()
-                .bufferSize(0)
-                .quoteStrategy(QuoteStrategies.EMPTY)
-                .build(out);
+        csv = writer(out, ',');
         csv.writeRecord(columns.stream().map(CsvRows::escape).toList());
     }
 
@@ -61,6 +58,15 @@ final class CsvRows {
             return escape(value.textValue());
         }
         return value.isContainerNode() ? value.toString() : value.asText();
+    }
+
+    /** Returns an unbuffered writer that quotes empty text, to tell it from a missing value. */
+    static CsvWriter writer(Writer out, char separator) {
+        return CsvWriter.builder()
+                .fieldSeparator(separator)
+                .bufferSize(0)
+                .quoteStrategy(QuoteStrategies.EMPTY)
+                .build(out);
     }
 
     static String escape(String text) {

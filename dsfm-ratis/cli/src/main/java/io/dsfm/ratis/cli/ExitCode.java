@@ -26,7 +26,9 @@ public enum ExitCode {
     /** The results that an exporter needs next are no longer retained. */
     NOT_RETAINED(7, "The results to export are no longer retained"),
     /** The group's history is not the one that was exported, for example after a restore. */
-    OTHER_HISTORY(8, "The group's history differs from the exported one");
+    OTHER_HISTORY(8, "The group's history differs from the exported or loaded one"),
+    /** A load reached the end of its file, but some rows were rejected or malformed. */
+    ROWS_REJECTED(9, "The file was loaded, except for rejected rows");
 
     private final int code;
     private final String meaning;

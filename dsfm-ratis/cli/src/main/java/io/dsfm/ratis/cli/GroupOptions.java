@@ -255,7 +255,7 @@ final class GroupOptions {
         return progress;
     }
 
-    private synchronized void restartDeadline() {
+    synchronized void restartDeadline() {
         isStarted = true;
         startNanos = System.nanoTime();
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +24,8 @@ import picocli.CommandLine.Parameters;
         name = "submit",
         description = {
             "Submits an input and prints its result. The input is executed exactly once.",
-            "The output line holds the sequence, the reply and the events, separated by tabs. With '-', each line of standard input is one input. Inputs are pipelined, and results are printed in input order."
+            "The output line holds the sequence, the reply and the events, separated by tabs. With '-', each line of standard input is one input. Inputs are pipelined, and results are printed in input order.",
+            "With --file, TEXT is a method, which is called once per row. The same command resumes an interrupted load."
         })
 final class SubmitCommand extends GroupCommand {
 
@@ -31,6 +33,9 @@ final class SubmitCommand extends GroupCommand {
 
     @Mixin
     private TextOptions text;
+
+    @ArgGroup(exclusive = false, heading = "Loading a file:%n")
+    private @Nullable LoadOptions load;
 
     @Option(
             names = "--client-id",
@@ -56,6 +61,14 @@ final class SubmitCommand extends GroupCommand {
     public Integer call() throws Exception {
         long id = clientId == null ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : clientId;
         options(id, group.deadline()); // validates the options before connecting
+        if (load != null) {
+            if (clientId != null) {
+                throw usageError("--client-id cannot be used with --file, because a load keeps its own id");
+            }
+            return new FileLoad(this, group, load, window)
+                    .run(String.join(" ", words), text.json())
+                    .code();
+        }
         try (Formats formats = text.formats(group)) {
             return submit(id, formats.active(), new ResultText(formats, text.json()));
         }

@@ -34,6 +34,10 @@ public final class EncodedText {
      * @param fallback the encoding to use if none is detected
      */
     public static BufferedReader reader(InputStream in, Charset fallback) throws IOException {
+        return reader(in, fallback, false);
+    }
+
+    private static BufferedReader reader(InputStream in, Charset fallback, boolean isStrict) throws IOException {
         byte[] head = new byte[HEAD_BYTES];
         int length = 0;
         for (int next = 0; length < HEAD_BYTES && next != '\n' && (next = in.read()) >= 0; ) {
@@ -41,7 +45,16 @@ public final class EncodedText {
         }
         Form form = form(Arrays.copyOf(head, length), fallback);
         InputStream begin = new ByteArrayInputStream(head, form.markBytes, length - form.markBytes);
-        return new BufferedReader(new InputStreamReader(new SequenceInputStream(begin, in), form.charset));
+        InputStream all = new SequenceInputStream(begin, in);
+        return new BufferedReader(
+                isStrict
+                        ? new InputStreamReader(all, form.charset.newDecoder())
+                        : new InputStreamReader(all, form.charset));
+    }
+
+    /** Like {@link #reader(InputStream, Charset)}, but reading fails on malformed input. */
+    public static BufferedReader strictReader(InputStream in, Charset fallback) throws IOException {
+        return reader(in, fallback, true);
     }
 
     /** Returns the encoding of a whole file that starts with a byte order mark or an ASCII character. */

@@ -1,7 +1,9 @@
 package io.dsfm.ratis.node.api;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
+import java.util.List;
 
 /** Starts API ports. Registered for {@link java.util.ServiceLoader}. */
 public interface ApiPortProvider {
@@ -25,5 +27,10 @@ public interface ApiPortProvider {
     /** Returns the path and body of a JSON call that suits a schema, as arguments of curl. */
     default String exampleCall(byte[] schema) {
         return "/grpc.health.v1.Health/Check -d '{}'";
+    }
+
+    /** Returns the commands in a service's schema. */
+    default List<MethodDescriptor> commands(byte[] schema) {
+        return List.of();
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.api;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
@@ -106,6 +107,14 @@ public final class ApiPorts {
         } catch (ServiceConfigurationError | LinkageError e) {
             throw unusable(config, "the API port cannot be loaded: " + DiskFault.rootCause(e));
         }
+    }
+
+    /** Returns the commands in a schema that has a {@link #textFormat}. */
+    public static List<MethodDescriptor> commands(byte[] schema) {
+        return ServiceLoader.load(ApiPortProvider.class, Installed.LOADER)
+                .findFirst()
+                .orElseThrow()
+                .commands(schema);
     }
 
     /** Returns {@code parent} if it has a port or there are no jars, and otherwise a child with the directory's jars. */

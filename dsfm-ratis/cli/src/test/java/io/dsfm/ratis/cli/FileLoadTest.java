@@ -1,0 +1,293 @@
+package io.dsfm.ratis.cli;
+
+import static io.dsfm.ratis.cli.SeatRecorder.request;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.embedded.EmbeddedNode;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+class FileLoadTest {
+    private static final List<String> EXECUTED = new CopyOnWriteArrayList<>();
+    private static final Semaphore HELD = new Semaphore(0);
+    private static final Semaphore RELEASED = new Semaphore(0);
+    private static EmbeddedNode node;
+    private static String address;
+
+    @TempDir
+    Path folder;
+
+    private Path file;
+    private final List<String> expected = new ArrayList<>();
+    private final List<String> rejectedLines = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        List<Integer> ports = FreePorts.find(2);
+        address = "127.0.0.1:" + ports.get(1);
+        node = EmbeddedNode.builder()
+                .group("seats")
+                .node("n1")
+                .dataDirectory(data)
+                .member("n1", "127.0.0.1:" + ports.get(0), address)
+                .set(Map.of(
+                        "sessions.sessions",
+                        "2",
+                        "sessions.answers-kept",
+                        "64",
+                        "stream.memory-results",
+                        "512",
+                        "stream.disk-bytes",
+                        "0B"))
+                .variants(new SeatRecorder(request -> {
+                    EXECUTED.add(request);
+                    if (request.contains("hold")) {
+                        HELD.release();
+                        RELEASED.acquireUninterruptibly();
+                    }
+                }))
+                .start();
+        node.awaitReady(Duration.ofMinutes(1));
+    }
+
+    @AfterAll
+    static void stop() {
+        RELEASED.release(100);
+        node.close();
+    }
+
+    @Test
+    void readsTheDialectsOfSpreadsheets() throws Exception {
+        String clean = "id,owner_name,price,sold\n1234,Zoë,2.5,true\n";
+        for (String text : List.of(
+                clean,
+                "\ufeff" + clean.replace("\n", "\r\n"),
+                clean.replace('\n', '\r'),
+                clean.replace(",", ", "),
+                "sep=;\n;;\nID;Owner Name;PRICE;sold;;\n;;;\n1.234,00;Zoë;2,5;TRUE;;\n",
+                "\r\n{\"id\":1234,\"ownerName\":\"Zoë\",\"price\":2.5,\"sold\":true}")) {
+            for (String encoding : List.of("UTF-8", "UTF-16LE")) {
+                write(text, encoding);
+                load(0);
+                assertThat(EXECUTED)
+                        .as(text)
+                        .containsExactly(request("{\"id\":1234,\"owner_name\":\"Zoë\",\"price\":2.5,\"sold\":true}"));
+            }
+        }
+    }
+
+    @Test
+    void loadsADumpWithTheSameValues() throws Exception {
+        String json = """
+                {"id":"-9007199254740993","owner_name":"=A1,\\r\\n\\"x\\" ","price":1.234,"kind":"FRONT_ROW","code":"+w==",
+                "at":"2026-01-02T03:04:05.006Z","tags":[1,2],"next":{"owner_name":"007"},"limit":0,"note":""}""";
+        JsonNode row = RowFile.JSON.readTree(json);
+        var dump = new StringWriter();
+        new CsvRows(dump, row.propertyStream().map(Map.Entry::getKey).toList(), Set.of("id")).write(row);
+        write(dump.toString(), "UTF-8");
+
+        load(0);
+
+        assertThat(EXECUTED).containsExactly(request(json));
+    }
+
+    @Test
+    void rejectsAmbiguousCellsUntilAnOptionDecides() throws Exception {
+        write(
+                "next.id;price;at;note\n1.000;;;\n;1.234;;=é\n;;2026-07-01 12:00;\n1,23E+11;;;\n;;01/02/2026;\n;;;1,23E+11\n;;2026-10-25 02:30;\n1\n1;;;;x\n",
+                "windows-1252");
+        assertThat(load(2).err()).contains("line 3", "--encoding");
+        load(9, "--encoding=windows-1252");
+        assertThat(EXECUTED).isEmpty();
+        assertThat(state("rejected.csv"))
+                .content(UTF_8)
+                .contains("--decimal", "--time-zone", "lost digits", "YYYY-MM-DD", "'=é", "too few", "no header");
+
+        file = state("rejected.csv");
+        load(9, "--decimal=comma", "--time-zone=Europe/Berlin");
+
+        assertThat(EXECUTED)
+                .containsExactly(
+                        request("{\"next\":{\"id\":1000}}"),
+                        request("{\"price\":1234,\"note\":\"=é\"}"),
+                        request("{\"at\":\"2026-07-01T10:00:00Z\"}"));
+    }
+
+    @Test
+    void sendsNothingFromAFileThatItCannotRead() throws Exception {
+        for (var bad : Map.of(
+                        "id,colour\n1,red",
+                        "'colour'",
+                        "{\"colour\":1}",
+                        "'colour'",
+                        "id,ID\n1,2",
+                        "same field",
+                        "id,note\n1,a\n2,\"b\n3,c",
+                        "line 3",
+                        "PK\3\4",
+                        ".xlsx",
+                        "[{}]",
+                        "JSON Lines")
+                .entrySet()) {
+            write(bad.getKey(), "UTF-8");
+            assertThat(load(2).err()).contains(bad.getValue());
+            assertThat(EXECUTED).isEmpty();
+        }
+    }
+
+    @Test
+    void repeatsNothingAfterAFinishedLoad() throws Exception {
+        write("{\"id\":1}\n{\"id\":\n{\"note\":\"taken\"}\n", "UTF-8");
+        load(9);
+
+        assertThat(load(9).err()).contains("already loaded");
+        assertThat(load(2, "--ignore=id").err()).contains("the options changed");
+        Files.writeString(file, "{\"id\":2}");
+        assertThat(load(2).err()).contains("the file changed");
+        assertThat(EXECUTED).hasSize(2);
+        assertThat(state("rejected.jsonl"))
+                .content()
+                .contains("{\"#line\":2,", "{\"#line\":3,\"#reason\":\"ALREADY_EXISTS: sold\",\"note\":\"taken\"}");
+        assertThat(checkpoint().fieldNames())
+                .toIterable()
+                .containsExactly(
+                        "format",
+                        "identity",
+                        "clientId",
+                        "schema",
+                        "maxInputBytes",
+                        "accepted",
+                        "rejected",
+                        "rejectedBytes",
+                        "requestNumber",
+                        "sequence",
+                        "inFlight");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resumesAfterKillsWithoutRepeatingOrLosingARow(boolean losesSession) throws Exception {
+        writeRows(Set.of(101, 251));
+        for (int i = 0; i < 2; i++) {
+            killAtHeldRow();
+            if (losesSession) {
+                evictSession();
+            }
+        }
+
+        load(9);
+
+        assertThat(EXECUTED).isEqualTo(expected);
+        assertThat(Files.readAllLines(state("rejected.csv")).stream().skip(1).map(line -> line.split(",", -1)[0]))
+                .isEqualTo(rejectedLines);
+    }
+
+    @Test
+    void refusesToResumeWhenTheResultsAreGone() throws Exception {
+        writeRows(Set.of(101));
+        killAtHeldRow();
+        evictSession();
+        try (GroupClient client = node.connect()) {
+            Stream.generate(() -> client.submit(new byte[1], Duration.ofMinutes(1)))
+                    .limit(1500)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        EXECUTED.clear();
+
+        assertThat(load(1).err()).contains("cannot resume without the result stream");
+        assertThat(EXECUTED).isEmpty();
+    }
+
+    /** Writes accepted rows of two lines each, among rejected and malformed ones. */
+    private void writeRows(Set<Integer> held) throws IOException {
+        var text = new StringBuilder("id,note\n");
+        for (int id = 1, line = 2; id <= 400; id++) {
+            String note = held.contains(id) ? "hold" : id % 5 == 0 || id % 7 == 0 ? "taken" : "two\nlines";
+            text.append(id % 7 == 0 ? "x" : id).append(",\"").append(note).append("\"\n");
+            if (id % 7 != 0) {
+                expected.add(request("{\"id\":" + id + ",\"note\":\"" + note + "\"}"));
+            }
+            if (note.equals("taken")) {
+                rejectedLines.add("" + line);
+            }
+            line += (int) note.lines().count();
+        }
+        write(text.toString(), "UTF-8");
+    }
+
+    private void killAtHeldRow() throws Exception {
+        try (var processes = new DsfmProcesses(folder)) {
+            Process loader = processes.start(arguments());
+            assertThat(HELD.tryAcquire(1, TimeUnit.MINUTES))
+                    .as(processes.errors(loader))
+                    .isTrue();
+            assertThat(load(2).err()).contains("another process");
+        } finally {
+            RELEASED.release();
+        }
+    }
+
+    /** Has the effect of expiry, because the group remembers only two closed sessions. */
+    private void evictSession() throws IOException {
+        for (long id : List.of(checkpoint().get("clientId").asLong(), 1L, 2L)) {
+            try (var client = GroupClient.connect(node.clientOptions()
+                    .clientId(id)
+                    .deadline(Duration.ofMinutes(1))
+                    .build())) {
+                client.ready().join();
+            }
+        }
+    }
+
+    private JsonNode checkpoint() throws IOException {
+        return RowFile.JSON.readTree(state("checkpoint.json").toFile());
+    }
+
+    private Path state(String name) {
+        return Path.of(file + ".load", name);
+    }
+
+    private void write(String text, String encoding) throws IOException {
+        file = Files.writeString(Files.createTempFile(folder, "seats", ""), text, Charset.forName(encoding));
+        EXECUTED.clear();
+    }
+
+    private String[] arguments(String... options) {
+        return Stream.concat(
+                        Stream.of("submit", "-n", address, "--deadline=60s", "--file=" + file, "AddSeat"),
+                        Stream.of(options))
+                .toArray(String[]::new);
+    }
+
+    private CommandRun load(int exitCode, String... options) {
+        CommandRun run = CommandRun.of(arguments(options));
+        assertThat(run.exitCode()).as(run.err()).isEqualTo(exitCode);
+        return run;
+    }
+}
