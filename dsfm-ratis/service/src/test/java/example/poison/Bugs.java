@@ -344,4 +344,30 @@ public class Bugs {
     private static Note note(String text) {
         return Note.newBuilder().setText(text).build();
     }
+
+    /** Its index function never ends for an empty text. */
+    @Service(application = "bugs", proto = ProbeProto.class, name = "Probe")
+    public static final class EndlessIndex {
+        private final Table<Long, Note> notes;
+
+        public EndlessIndex(State state) {
+            notes = state.table("notes", Keys.LONG, Note.getDefaultInstance());
+            notes.index("padded", Keys.INT, note -> {
+                int length = 0;
+                while (length < 8) {
+                    length += note.getText().length();
+                }
+                return length;
+            });
+        }
+
+        public Note run(Note request) {
+            notes.put(1L, request);
+            return request;
+        }
+
+        public Note read(Note request) {
+            return request;
+        }
+    }
 }

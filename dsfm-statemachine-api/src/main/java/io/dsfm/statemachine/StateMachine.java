@@ -54,6 +54,9 @@ import java.nio.ByteBuffer;
  */
 public interface StateMachine {
 
+    /** The timer id of a step of {@linkplain #hasBackgroundWork background work}. */
+    long BACKGROUND_TIMER_ID = -1;
+
     /**
      * Executes one input. Updates the state, and emits exactly one reply and any number of events and timer changes.
      * The arguments are valid only during this call.
@@ -147,4 +150,13 @@ public interface StateMachine {
      * @return any 64-bit value
      */
     long digest();
+
+    /**
+     * Whether the state needs more work after a version change, such as filling an index. As long as it does, DSFM calls
+     * {@link #onTimer} with {@link #BACKGROUND_TIMER_ID} every few milliseconds. Each such step must be short, and have no
+     * output. The answer must depend only on the state, be false at first, and not change with any other input.
+     */
+    default boolean hasBackgroundWork() {
+        return false;
+    }
 }

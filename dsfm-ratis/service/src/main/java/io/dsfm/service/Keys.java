@@ -10,14 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The key type of a {@link Table}, which defines the order of its rows. Tuples let a second table serve as an index:
- *
- * <pre>{@code
- * byOwner = state.table("by-owner", Keys.tuple(Keys.STRING, Keys.LONG), Empty.getDefaultInstance());
- * ...
- * byOwner.put(Pair.of(owner, id), Empty.getDefaultInstance());
- * for (var row : byOwner.scan(Pair.prefix(owner))) { ... }
- * }</pre>
+ * The key type of a {@link Table} or an {@link Index}, which defines the order of its rows.
  *
  * <p>Threading: immutable.
  *

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks the method that converts another version's state. New fields, tables and rpcs need no migration. Use one to fill
- * an index, or to move rows to a table with another name, key type or row type:
+ * Marks the method that converts another version's state. New fields, tables, indexes and rpcs need no migration. Use one
+ * to move rows to a table with another name, key type or row type:
  *
  * <pre>{@code
  * @Migration

@@ -1,6 +1,7 @@
 package io.dsfm.service;
 
 import com.google.protobuf.Message;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +48,19 @@ public interface Table<K, V extends Message> {
     /** Returns the rows from {@code from}, inclusive, to {@code end}, exclusive. There are none unless from is below end. */
     Scan<K, V> scan(K from, K end);
 
-    /** Returns the rows whose keys have this prefix, as in {@code byOwner.scan(Pair.prefix("ann"))}. */
+    /** Returns the rows whose keys have this prefix, as in {@code orders.scan(Pair.prefix("ann"))}. */
     Scan<K, V> scan(Prefix<K> prefix);
 
     /** Returns the rows from {@code from}, inclusive, to the end of the table. */
     Scan<K, V> scanFrom(K from);
+
+    /**
+     * Declares an index, which every write keeps up to date. Call it in the service's constructor.
+     *
+     * @param name as for a table; tables and indexes share their names
+     * @param function returns a row's index key, or null to leave the row out. It must depend only on the row
+     */
+    default <I> Index<I, K, V> index(String name, Keys<I> keys, Function<V, @Nullable I> function) {
+        throw new UnsupportedOperationException("this table has no indexes: index=" + name);
+    }
 }

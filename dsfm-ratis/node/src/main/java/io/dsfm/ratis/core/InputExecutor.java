@@ -2,6 +2,7 @@ package io.dsfm.ratis.core;
 
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.StateMachine;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Objects;
@@ -17,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class InputExecutor {
 
+    private static final long STEP_ID = StateMachine.BACKGROUND_TIMER_ID;
+    private static final long STEP_INTERVAL_NANOS = 3_000_000L;
+    private static final long SKIPPED_STEP_PAUSE_NANOS = 600_000_000_000L;
+
     private final MachineSlot slot;
     private final ReplicaCursor cursor;
     private final SessionTable sessions;
@@ -31,6 +36,9 @@ final class InputExecutor {
     private final Set<RequestKey> announcedKeys = new HashSet<>();
     /** The positions that the current entry skips. */
     private final Set<Long> skips = new HashSet<>();
+
+    /** When the leader should ask for a background step. Only whether there is such a time affects execution. */
+    private long stepNanos = TimerTable.NO_DEADLINE;
 
     MachineCall.Listener calls = MachineCall.Listener.NONE;
 
@@ -287,13 +295,31 @@ final class InputExecutor {
         }
     }
 
+    /** Call after anything that may change {@link StateMachine#hasBackgroundWork}. */
+    void askForWork() {
+        stepNanos = slot.machine().hasBackgroundWork()
+                ? cursor.timestampNanos() + STEP_INTERVAL_NANOS
+                : TimerTable.NO_DEADLINE;
+    }
+
+    long nextStepNanos() {
+        return stepNanos != TimerTable.NO_DEADLINE && timers.contains(STEP_ID) ? TimerTable.NO_DEADLINE : stepNanos;
+    }
+
+    /** Takes at most one background step, and fires the timers that are due. */
     void fireTimers(int limit, long throughSequence, OutcomeListener listener) {
         for (int fired = 0; fired < limit && cursor.sequence() < throughSequence; fired++) {
-            TimerTable.Timer timer = timers.pollDue(cursor.timestampNanos());
+            TimerTable.Timer timer = fired == 0 && nextStepNanos() != TimerTable.NO_DEADLINE
+                    ? new TimerTable.Timer(cursor.timestampNanos(), STEP_ID)
+                    : timers.pollDue(cursor.timestampNanos());
             if (timer == null) {
                 return;
             }
+            boolean isStep = timer.timerId() == STEP_ID && stepNanos != TimerTable.NO_DEADLINE;
             if (isNextSkipped()) {
+                if (isStep) { // the next step would hang as well, so leave time to activate another version
+                    timers.schedule(STEP_ID, cursor.timestampNanos() + SKIPPED_STEP_PAUSE_NANOS);
+                }
                 listener.onOutcome(ofTimer(OutcomeKind.SKIPPED, timer, null));
                 continue;
             }
@@ -301,6 +327,9 @@ final class InputExecutor {
             output.begin(false);
             calls.onEnter(MachineCall.Kind.TIMER);
             byte[] encoded = slot.onTimer(cursor, timer, output);
+            if (isStep) {
+                askForWork();
+            }
             calls.onExit();
             long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
             Response response = new Response(

@@ -175,10 +175,15 @@ public final class Replica implements AutoCloseable {
         } else if (input instanceof Input.ChangeKeyLimits change) {
             keys.limit(change.limits(), cursor.timestampNanos());
         } else if (input instanceof Input.Running running) {
+            int before = version();
             slot.continueWith(running.version(), cursor.sequence() == 0, cursor.index(), undo);
+            if (version() != before) {
+                inputs.askForWork();
+            }
         } else if (input instanceof Input.Activate activate) {
             inputs.calls.onEnter(MachineCall.Kind.MIGRATION);
             slot.activate(activate, cursor, undo);
+            inputs.askForWork();
             inputs.calls.onExit();
         }
     }
@@ -219,6 +224,7 @@ public final class Replica implements AutoCloseable {
         }
         long point = undo.revertTo(index); // also reinstates the machine that was running at the mark
         slot.revertTo(point);
+        inputs.askForWork();
         recordMarked();
     }
 
@@ -357,6 +363,7 @@ public final class Replica implements AutoCloseable {
         if (in.read() >= 0) {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
         }
+        inputs.askForWork();
         return digest;
     }
 
@@ -376,6 +383,11 @@ public final class Replica implements AutoCloseable {
     /** Returns the running specification version, or {@link Versions#ANY} if there is only one. */
     public int version() {
         return slot.version();
+    }
+
+    /** Returns the context of the last input. */
+    public InputContext context() {
+        return cursor;
     }
 
     public long lastTerm() {
@@ -402,9 +414,9 @@ public final class Replica implements AutoCloseable {
         return cursor.timestampNanos();
     }
 
-    /** Returns the earliest timer deadline, or {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the earliest deadline of a timer or a background step, or {@link Long#MAX_VALUE} if there is none. */
     public long nextDeadlineNanos() {
-        return timers.nextDeadlineNanos();
+        return Math.min(timers.nextDeadlineNanos(), inputs.nextStepNanos());
     }
 
     /** Returns the number of open sessions. */

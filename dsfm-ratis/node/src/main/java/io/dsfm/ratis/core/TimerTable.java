@@ -84,6 +84,10 @@ final class TimerTable implements Output.Timers {
         return byDeadline.isEmpty() ? NO_DEADLINE : byDeadline.first().deadlineNanos();
     }
 
+    boolean contains(long timerId) {
+        return byId.containsKey(timerId);
+    }
+
     int size() {
         return byId.size();
     }

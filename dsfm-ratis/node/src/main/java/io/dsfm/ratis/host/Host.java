@@ -128,6 +128,7 @@ final class Host {
             case EXECUTE, TIMER -> execute(message);
             case QUERY -> query(message);
             case DIGEST -> link.send(answer.begin(MessageType.DIGEST_IS).putLong(machine.digest()));
+            case HAS_WORK -> link.send(answer.begin(MessageType.ANSWER).putByte(machine.hasBackgroundWork() ? 1 : 0));
             case SNAPSHOT -> writeSnapshot();
             case RESTORE -> restoreSnapshot(message);
             case VERSION -> switchVersion(message.body().getInt());

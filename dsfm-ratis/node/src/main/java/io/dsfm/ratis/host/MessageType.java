@@ -47,7 +47,9 @@ public enum MessageType {
     /** To the host: discard earlier marks. No response. */
     FORGET(19),
     /** To the host: continue with the rules of another version. The response is {@link #DONE}. */
-    VERSION(20);
+    VERSION(20),
+    /** To the host: whether there is background work. The response is an {@link #ANSWER} of one byte. */
+    HAS_WORK(21);
 
     /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the output must include the state digest. */
     public static final int DIGEST_FLAG = 1;

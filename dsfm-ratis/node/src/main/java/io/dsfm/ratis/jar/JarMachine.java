@@ -83,6 +83,11 @@ public class JarMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
+    public boolean hasBackgroundWork() {
+        return contextLoader.call(machine::hasBackgroundWork);
+    }
+
+    @Override
     public long digest() {
         return contextLoader.call(machine::digest);
     }

@@ -29,6 +29,12 @@ public record Budget(long steps, long bytes, int depth, long freeOperations, Str
                 "fix the handler, split the work, or raise @Service(steps, memoryBytes)");
     }
 
+    /** Returns the budget of an index function, which a step of a fill calls hundreds of times. */
+    public static Budget ofIndexKey(int rowBytes) {
+        long amount = 100_000 + 16L * rowBytes;
+        return new Budget(amount, amount, DEPTH, 0, "compute the index key in the handler, and store it in the row");
+    }
+
     /** Returns the budget of a migration, which lasts as long as it works its way through the rows. */
     public Budget forMigration(long rows) {
         return new Budget(steps, bytes, depth, rows * MIGRATION_OPERATIONS_PER_ROW, advice);

@@ -28,6 +28,8 @@ final class Access {
     private @Nullable Thread owner;
     private long callCount;
 
+    boolean isInIndexFunction;
+
     void enter(Phase next) {
         phase = next;
         owner = Thread.currentThread();
@@ -49,6 +51,9 @@ final class Access {
     }
 
     void requireRead(String table) {
+        if (isInIndexFunction) {
+            throw new IllegalStateException("an index function can use only its row: table=" + table);
+        }
         if (owner != Thread.currentThread()) {
             throw new IllegalStateException(
                     phase == Phase.CONSTRUCTOR

@@ -64,7 +64,7 @@ record Definition(
         // Only running the constructor shows which tables it declares.
         List<Schema.TableType> tables;
         try (Rows rows = new Rows(HeapStore::new)) {
-            Declarations declarations = new Declarations(rows, new Access());
+            Declarations declarations = new Indexes(rows, new Access(), service.version()).tables;
             construct(constructor, declarations);
             tables = declarations.types();
         } catch (IllegalArgumentException e) {
@@ -86,9 +86,8 @@ record Definition(
         return constructor.getDeclaringClass();
     }
 
-    /** Creates a service object whose tables are in {@code rows}. */
-    Object newService(Rows rows, Access access) {
-        Declarations declarations = new Declarations(rows, access);
+    /** Creates a service object with the tables of {@code declarations}. */
+    Object newService(Declarations declarations, Access access) {
         Object created = construct(constructor, declarations);
         access.leave();
         if (!declarations.types().equals(schema.tables())) {

@@ -11,9 +11,11 @@ import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Dispatcher {
 
+    private static final long INDEX_RETRY_NANOS = 1_000_000_000L;
+
+    final Indexes indexes;
     private final Definition definition;
     private final Rows rows;
     private final Access access = new Access();
@@ -49,7 +54,8 @@ final class Dispatcher {
         this.context = new CallContext(definition, access, system, effects);
         this.failures = new Failures(definition.log(), outputBytesMax);
         this.overruns = new Overruns(rows, definition.service());
-        this.service = definition.newService(rows, access);
+        this.indexes = new Indexes(rows, access, definition.service().version());
+        this.service = definition.newService(indexes.tables, access);
     }
 
     Rows rows() {
@@ -88,6 +94,16 @@ final class Dispatcher {
     }
 
     void onTimer(InputContext input, long timerId, Outputs outputs) {
+        if (timerId == StateMachine.BACKGROUND_TIMER_ID) {
+            List<Runnable> steps = indexes.steps();
+            if (!steps.isEmpty()) {
+                rows.begin();
+                steps.get((int) (input.sequence() % steps.size()))
+                        .run(); // a long fill must not hold up another index's check
+                rows.commit();
+            }
+            return;
+        }
         // The node has already removed the timer, so its row is deleted in a transaction of its own.
         rows.begin();
         SystemTables.Timer timer = system.removeTimer(timerId);
@@ -106,7 +122,10 @@ final class Dispatcher {
             effects.requireRoomFor(0);
         } catch (Rejection rejection) {
             undo();
-            if (!input.isReplay()) {
+            if (indexes.hasThrown(rejection)) { // a timer has no caller who would retry
+                system.restoreTimer(timerId, timer);
+                effects.schedule(timerId, input.timestampNanos() + INDEX_RETRY_NANOS);
+            } else if (!input.isReplay()) {
                 failures.logRejectedTimer(handler.name(), input.sequence(), rejection);
             }
         } catch (Throwable thrown) {
@@ -153,11 +172,12 @@ final class Dispatcher {
 
     /** Runs the migration method, if there is one, and returns the catalog after it. Its writes cannot be undone. */
     byte[] migrate(int fromVersion, byte[] catalog) throws IOException {
+        indexes.onActivated(fromVersion);
         MethodHandle migration = definition.handlers().migration();
         if (migration == null) {
             return catalog;
         }
-        Migrator migrator = new Migrator(definition.schema(), catalog, rows, system);
+        Migrator migrator = new Migrator(definition.schema(), catalog, rows, system, indexes.tables);
         try {
             MeteredCall.runOnce("@Migration", overruns.ofMigration(), () -> {
                 access.enter(Access.Phase.MIGRATION);

@@ -98,7 +98,7 @@ final class Failures {
     }
 
     /** Limits the rate by count, since a state machine must not read the clock. */
-    private static boolean isLogged(long count) {
+    static boolean isLogged(long count) {
         return Long.bitCount(count) == 1;
     }
 

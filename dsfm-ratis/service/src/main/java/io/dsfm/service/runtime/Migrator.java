@@ -21,13 +21,15 @@ final class Migrator implements MigrationContext, AutoCloseable {
     private final Schema schema;
     private final Rows rows;
     private final SystemTables system;
+    private final Declarations declared;
     private final Set<String> dropped = new TreeSet<>();
     /** A table that is opened here must not be usable later, even if the service keeps it. */
     private final Access access = new Access();
 
     private Catalog catalog;
 
-    Migrator(Schema schema, byte[] catalog, Rows rows, SystemTables system) {
+    Migrator(Schema schema, byte[] catalog, Rows rows, SystemTables system, Declarations tables) {
+        this.declared = tables;
         this.schema = schema;
         this.catalog = Catalog.decode(catalog);
         this.rows = rows;
@@ -61,13 +63,17 @@ final class Migrator implements MigrationContext, AutoCloseable {
     public void drop(String name) {
         requireMigration();
         StoredTable.requireValidName(name);
+        if (rows.table(IndexRows.STATUS_PREFIX + name).rowCount() > 0) {
+            throw new IllegalArgumentException("cannot drop an index; remove its declaration instead: index=" + name);
+        }
+        StoredTable<?, ?> own = declared.byName.get(name);
         TableSlot table = rows.table(name);
         byte[] from = Rows.FIRST_KEY;
         for (List<byte[]> batch = next(table, from); !batch.isEmpty(); batch = next(table, from)) {
             for (int i = 0; i < batch.size(); i += 2) {
                 from = batch.get(i);
                 Meter.onWrite(0);
-                rows.put(table, from, null);
+                var unused = own == null ? rows.put(table, from, null) : own.write(from, null);
             }
         }
         if (!schema.hasTable(name)) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -22,14 +23,22 @@ final class RangeScan<K, V extends Message> implements Scan<K, V> {
     private static final int FIRST_BATCH_ROWS = 4;
     private static final int BATCH_ROWS_MAX = 256;
 
-    private final StoredTable<K, V> table;
+    private final StoredTable<?, ?> table;
+    private final BiFunction<byte[], byte[], Row<K, V>> decoder;
     private final byte[] from;
     private final byte @Nullable [] end;
     private final boolean isDescending;
     private final long rowsMax;
 
-    RangeScan(StoredTable<K, V> table, byte[] from, byte @Nullable [] end, boolean isDescending, long rowsMax) {
+    RangeScan(
+            StoredTable<?, ?> table,
+            BiFunction<byte[], byte[], Row<K, V>> decoder,
+            byte[] from,
+            byte @Nullable [] end,
+            boolean isDescending,
+            long rowsMax) {
         this.table = table;
+        this.decoder = decoder;
         this.from = from;
         this.end = end;
         this.isDescending = isDescending;
@@ -38,7 +47,7 @@ final class RangeScan<K, V extends Message> implements Scan<K, V> {
 
     @Override
     public Scan<K, V> reversed() {
-        return new RangeScan<>(table, from, end, !isDescending, rowsMax);
+        return new RangeScan<>(table, decoder, from, end, !isDescending, rowsMax);
     }
 
     @Override
@@ -46,7 +55,7 @@ final class RangeScan<K, V extends Message> implements Scan<K, V> {
         if (rows < 0) {
             throw new IllegalArgumentException("the limit of a scan is negative: rows=" + rows);
         }
-        return new RangeScan<>(table, from, end, isDescending, Math.min(rows, rowsMax));
+        return new RangeScan<>(table, decoder, from, end, isDescending, Math.min(rows, rowsMax));
     }
 
     @Override
@@ -122,7 +131,7 @@ final class RangeScan<K, V extends Message> implements Scan<K, V> {
                 return;
             }
             previousKey = batch.get(index);
-            promised = table.row(previousKey, batch.get(index + 1));
+            promised = decoder.apply(previousKey, batch.get(index + 1));
             index += 2;
             rowsLeft--;
         }

@@ -53,6 +53,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         Rows rows = new Rows(stores);
         try {
             this.dispatcher = new Dispatcher(definition, rows);
+            dispatcher.indexes.onActivated(definition.service().version());
         } catch (RuntimeException | Error e) {
             rows.close();
             throw e;
@@ -77,6 +78,11 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     /** Answers a query, and passes a handler's unexpected exception to {@code onFailure} instead of logging it. */
     public byte[] query(ByteBuffer query, Consumer<Throwable> onFailure) {
         return dispatcher.query(query, (method, cause) -> onFailure.accept(cause));
+    }
+
+    @Override
+    public boolean hasBackgroundWork() {
+        return !dispatcher.indexes.steps().isEmpty();
     }
 
     @Override
@@ -182,6 +188,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
                 shared == null ? Map.of() : shared.summary().rowCounts();
         return rowCounts.entrySet().stream()
                 .filter(table -> !SystemTables.isSystem(table.getKey())
+                        && !rowCounts.containsKey(IndexRows.STATUS_PREFIX + table.getKey())
                         && !definition.schema().hasTable(table.getKey()))
                 .map(table -> Changes.abandoned(table.getKey(), "its rows (" + table.getValue() + ")"))
                 .toList();

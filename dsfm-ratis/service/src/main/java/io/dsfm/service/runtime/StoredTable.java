@@ -3,6 +3,7 @@ package io.dsfm.service.runtime;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.dsfm.service.Code;
+import io.dsfm.service.Index;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Prefix;
 import io.dsfm.service.Rejection;
@@ -12,9 +13,11 @@ import io.dsfm.service.Table;
 import io.dsfm.service.meter.Meter;
 import io.dsfm.service.schema.Schema.TableType;
 import io.dsfm.service.wire.Canonical;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +30,14 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     private final Rows rows;
     private final Access access;
     private final TableSlot slot;
-    private final Keys<K> keys;
+    final Keys<K> keys;
     private final V prototype;
     private final TableType type;
+    private final List<StoredIndex<?, K, V>> indexes = new ArrayList<>();
+
+    /** Set for a table that the constructor declares. */
+    @Nullable
+    Indexes declarer;
 
     StoredTable(Rows rows, Access access, String name, Keys<K> keys, V prototype) {
         requireValidName(name);
@@ -80,7 +88,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
         byte[] valueBytes = Canonical.encode(value);
         requireSize("row", valueBytes, ROW_BYTES_MAX);
         Meter.onWrite(keyBytes.length + valueBytes.length);
-        rows.put(slot, keyBytes, valueBytes);
+        write(keyBytes, valueBytes);
     }
 
     @Override
@@ -88,7 +96,31 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
         access.requireWrite(slot.name());
         byte[] keyBytes = keys.encode(key);
         Meter.onWrite(keyBytes.length);
-        return keyBytes.length <= KEY_BYTES_MAX && rows.put(slot, keyBytes, null) != null;
+        return keyBytes.length <= KEY_BYTES_MAX && write(keyBytes, null) != null;
+    }
+
+    @Override
+    public <I> Index<I, K, V> index(String name, Keys<I> indexKeys, Function<V, @Nullable I> function) {
+        if (declarer == null || !access.isIn(Access.Phase.CONSTRUCTOR)) {
+            throw new IllegalStateException("an index must be declared in the service's constructor: index=" + name);
+        }
+        StoredIndex<I, K, V> index = declarer.declare(this, name, indexKeys, Objects.requireNonNull(function));
+        indexes.add(index);
+        return index;
+    }
+
+    /** As {@link Rows#put}. If an index function throws, nothing is written, since the handler may catch the exception. */
+    byte @Nullable [] write(byte[] key, byte @Nullable [] value) {
+        if (indexes.isEmpty()) {
+            return rows.put(slot, key, value);
+        }
+        byte[][] entries = new byte[indexes.size()][];
+        Arrays.setAll(entries, i -> value == null ? null : indexes.get(i).entry(key, value));
+        byte[] before = rows.put(slot, key, value);
+        for (int i = 0; i < entries.length; i++) {
+            indexes.get(i).stored().onWrite(key, indexes.get(i).oldEntry(key, before), entries[i]);
+        }
+        return before;
     }
 
     @Override
@@ -141,10 +173,10 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
 
     private Scan<K, V> range(byte[] from, byte @Nullable [] end) {
         access.requireRead(slot.name());
-        return new RangeScan<>(this, from, end, false, Long.MAX_VALUE);
+        return new RangeScan<>(this, this::row, from, end, false, Long.MAX_VALUE);
     }
 
-    private byte @Nullable [] read(K key) {
+    byte @Nullable [] read(K key) {
         access.requireRead(slot.name());
         byte[] keyBytes = keys.encode(key);
         byte[] value = keyBytes.length > KEY_BYTES_MAX ? null : rows.get(slot, keyBytes);
@@ -152,7 +184,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
         return value;
     }
 
-    private V parse(byte[] value) {
+    V parse(byte[] value) {
         try {
             return Canonical.parseStored(prototype, value);
         } catch (InvalidProtocolBufferException e) {
@@ -161,7 +193,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
         }
     }
 
-    private void requireSize(String what, byte[] bytes, int bytesMax) {
+    void requireSize(String what, byte[] bytes, int bytesMax) {
         if (bytes.length > bytesMax) {
             throw new Rejection(
                     Code.RESOURCE_EXHAUSTED,
@@ -171,7 +203,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     }
 
     /** Returns the lowest key above all that start with the prefix, or null if there is none. */
-    private static byte @Nullable [] endOfPrefix(byte[] prefix) {
+    static byte @Nullable [] endOfPrefix(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xff) {
                 byte[] end = Arrays.copyOf(prefix, last + 1);

@@ -64,6 +64,7 @@ public final class Changes {
         earlier.service().getMethods().forEach(this::method);
         List<Descriptor> messages = earlier.possibleEvents().stream()
                 .filter(type -> !type.getFile().getName().startsWith("google/protobuf/"))
+                .filter(type -> !type.getFullName().equals(IndexEntry.NAME))
                 .toList();
         messages.stream()
                 .flatMap(type -> type.getFields().stream())
@@ -72,7 +73,7 @@ public final class Changes {
                 .forEach(field -> parts.add(field.getMessageType()));
         messages.forEach(this::message);
         for (TableType table : earlier.tables()) {
-            if (!later.hasTable(table.name())) {
+            if (!later.hasTable(table.name()) && !table.row().getFullName().equals(IndexEntry.NAME)) {
                 add(UNUSED_STATE, abandoned(table.name(), "any rows that it has"));
             }
         }

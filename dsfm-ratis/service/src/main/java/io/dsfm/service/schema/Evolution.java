@@ -61,7 +61,9 @@ final class Evolution {
     private void table(TableType table) {
         Signature now = new Signature(table.keyType(), table.row().getFullName());
         Signature old = catalog.tables.computeIfAbsent(table.name(), name -> now);
-        String advice = " (declare a table with a new name, and copy the rows in a @Migration method)";
+        String advice = old.to().equals(IndexEntry.NAME) || now.to().equals(IndexEntry.NAME)
+                ? " (an index keeps its name and key type, and shares its name with no table; choose a new name)"
+                : " (declare a table with a new name, and copy the rows in a @Migration method)";
         same("the key type of table " + table.name(), old.from(), now.from(), advice);
         same("the row type of table " + table.name(), old.to(), now.to(), advice);
         message(table.row());

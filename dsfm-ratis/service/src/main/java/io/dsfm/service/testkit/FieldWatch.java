@@ -6,6 +6,7 @@ import com.google.protobuf.ExtensionLite;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.MessageOrBuilder;
 import io.dsfm.service.Context;
+import io.dsfm.service.Index;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Scan;
 import io.dsfm.service.State;
@@ -66,6 +67,7 @@ final class FieldWatch {
     /** Types whose objects are immutable, or are views of the replicated state. */
     private static final List<Class<?>> STATELESS = List.of(
             Table.class,
+            Index.class,
             Scan.class,
             State.class,
             Context.class,

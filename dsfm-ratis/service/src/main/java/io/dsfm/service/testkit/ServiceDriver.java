@@ -99,6 +99,9 @@ final class ServiceDriver implements AutoCloseable {
 
     /** Fires the earliest timer at its deadline, unless that is after {@code endNanos}. Returns whether it did. */
     boolean tryFire(long endNanos) {
+        while (machine.hasBackgroundWork()) {
+            machine.onTimer(next(InputContext.NO_CLIENT), ServiceMachine.BACKGROUND_TIMER_ID, new Output());
+        }
         if (timers.isEmpty() || nextDeadlineNanos() > endNanos) {
             return false;
         }

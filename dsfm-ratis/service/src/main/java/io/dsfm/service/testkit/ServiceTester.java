@@ -29,7 +29,7 @@ import java.util.List;
  * }
  * }</pre>
  *
- * <p>Log time starts at 2024-01-01T00:00:00Z. It passes, and timers fire, only in {@link #advance}.
+ * <p>Log time starts at 2024-01-01T00:00:00Z. It passes, timers fire, and new indexes are filled only in {@link #advance}.
  *
  * <p>Threading: one thread.
  *

@@ -51,6 +51,7 @@ final class HostProcess {
     /** Confined to the instance's thread. */
     private boolean isUnmapped;
 
+    volatile boolean offersBackgroundWork;
     private volatile boolean acceptsReplayFlag;
     private volatile String why = "it exited unexpectedly";
 
@@ -93,6 +94,7 @@ final class HostProcess {
         Map<String, String> welcome = message.readPairs();
         connector.switchOver(welcome, !isShadow);
         acceptsReplayFlag = Boolean.parseBoolean(welcome.get(Handshake.REPLAY_FLAG));
+        offersBackgroundWork = Boolean.parseBoolean(welcome.get(Handshake.BACKGROUND_WORK));
         return welcome;
     }
 

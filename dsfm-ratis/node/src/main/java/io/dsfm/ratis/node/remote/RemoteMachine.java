@@ -219,6 +219,17 @@ class RemoteMachine implements PipelinedMachine {
     }
 
     @Override
+    public boolean hasBackgroundWork() {
+        if (!process.offersBackgroundWork) {
+            return false;
+        }
+        request.begin(MessageType.HAS_WORK);
+        call(stateTimeout);
+        require(MessageType.ANSWER, 1);
+        return answer.body().get() != 0;
+    }
+
+    @Override
     public long digest() {
         request.begin(MessageType.DIGEST);
         call(stateTimeout);

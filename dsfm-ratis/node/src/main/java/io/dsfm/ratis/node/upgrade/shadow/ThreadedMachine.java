@@ -195,6 +195,11 @@ final class ThreadedMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
+    public boolean hasBackgroundWork() {
+        return call(timeout, () -> machine().hasBackgroundWork());
+    }
+
+    @Override
     public long digest() {
         return call(UNLIMITED, () -> machine().digest());
     }

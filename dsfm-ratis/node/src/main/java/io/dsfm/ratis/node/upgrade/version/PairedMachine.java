@@ -27,6 +27,9 @@ final class PairedMachine implements StateMachine {
     private @Nullable StateMachine second;
     private @Nullable Execution last;
 
+    /** Whether the last timer was a step of the first machine's background work, which is not mirrored. */
+    boolean wasStep;
+
     /**
      * The second machine's execution of an input.
      *
@@ -78,8 +81,19 @@ final class PairedMachine implements StateMachine {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
+        wasStep = timerId == BACKGROUND_TIMER_ID && first.hasBackgroundWork();
         first.onTimer(context, timerId, outputs);
-        last = mirror(null, false, (machine, buffer) -> machine.onTimer(forSecond(context), timerId, buffer));
+        last = wasStep
+                ? null
+                : mirror(null, false, (machine, buffer) -> machine.onTimer(forSecond(context), timerId, buffer));
+    }
+
+    /** The log has no steps for the second machine, so it takes them all before it is compared. */
+    void finishBackgroundWork(StateMachine machine, InputContext context) {
+        while (machine.hasBackgroundWork()) {
+            output.begin(false);
+            machine.onTimer(forSecond(context), BACKGROUND_TIMER_ID, output);
+        }
     }
 
     private InputContext forSecond(InputContext context) {
@@ -133,6 +147,11 @@ final class PairedMachine implements StateMachine {
     @Override
     public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
         first.restoreSnapshot(specificationVersion, in);
+    }
+
+    @Override
+    public boolean hasBackgroundWork() {
+        return first.hasBackgroundWork();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Response;
 import io.dsfm.ratis.core.RestoreFailure;
@@ -174,6 +175,7 @@ public final class VersionPair implements AutoCloseable {
             next = next == null ? later.get() : next;
             StateTransfer.run(
                     machine.first(), versions.earlierVersion(), versions.later(), next, versions.laterVersion());
+            machine.finishBackgroundWork(next, replica.context());
             machine.second(next);
             isStale = false;
             backoffNanos = 0;
@@ -212,7 +214,7 @@ public final class VersionPair implements AutoCloseable {
     }
 
     private void onOutcome(Outcome outcome) {
-        if (!outcome.isNewResult()) {
+        if (!outcome.isNewResult() || (outcome.kind() == OutcomeKind.TIMER_FIRED && machine.wasStep)) {
             return;
         }
         Response answer = Objects.requireNonNull(outcome.response());

@@ -1,0 +1,9 @@
+package io.dsfm.service.runtime;
+
+class DiskIndexTest extends IndexModelContract {
+
+    @Override
+    protected String engine() {
+        return "disk";
+    }
+}

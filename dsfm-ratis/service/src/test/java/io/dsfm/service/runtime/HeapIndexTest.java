@@ -1,0 +1,9 @@
+package io.dsfm.service.runtime;
+
+class HeapIndexTest extends IndexModelContract {
+
+    @Override
+    protected String engine() {
+        return "heap";
+    }
+}
