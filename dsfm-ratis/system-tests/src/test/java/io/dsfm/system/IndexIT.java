@@ -65,7 +65,7 @@ final class IndexIT {
             awaitAccount(ACCOUNTS + 1);
 
             ProcessOptions host = ProcessOptions.of("-Xmx128m");
-            leader.restart(TIMEOUT, config -> config.withInstances(List.of(first.in(host), second.in(host))));
+            leader.restart(TIMEOUT, config -> config.withInstances(List.of(first, second.in(host))));
             long sequence = client.submit(LedgerLoad.request("Transfer", 1, 2, 1))
                     .join()
                     .sequence();

@@ -81,6 +81,7 @@ public record CarryOver(Path from, StateMachineProvider old, NodeConfig to, Stat
         if (replica.sequence() > 0) {
             Builds.requireContinues(next, old.specificationVersion(), version);
             StateTransfer.run(before, old.specificationVersion(), next, replica.machine(), version);
+            replica.machine().onActiveVersion(version); // the rules may have changed under the same number
         }
         try (RestoredDirectory directory = RestoredDirectory.begin(to)) {
             Restore.write(to, replica, JoinStateFile.find(from).orElseThrow().identity());

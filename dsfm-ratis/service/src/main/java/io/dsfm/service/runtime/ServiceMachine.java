@@ -53,7 +53,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         Rows rows = new Rows(stores);
         try {
             this.dispatcher = new Dispatcher(definition, rows);
-            dispatcher.indexes.onActivated(definition.service().version());
+            onActiveVersion(definition.service().version());
         } catch (RuntimeException | Error e) {
             rows.close();
             throw e;
@@ -78,6 +78,12 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     /** Answers a query, and passes a handler's unexpected exception to {@code onFailure} instead of logging it. */
     public byte[] query(ByteBuffer query, Consumer<Throwable> onFailure) {
         return dispatcher.query(query, (method, cause) -> onFailure.accept(cause));
+    }
+
+    /** No node calls this for a service. {@code dsfm dev} does, after an edit that may have changed an index. */
+    @Override
+    public void onActiveVersion(int version) {
+        dispatcher.indexes.onActivated(version);
     }
 
     @Override

@@ -98,6 +98,17 @@ class IndexTest {
     }
 
     @Test
+    void isCheckedAfterAnEditWithoutANewVersion() throws IOException {
+        try (Driver before = Driver.of(Indexed.First.class, "heap");
+                Driver edited = Driver.of(Indexed.Edited.class, "heap")) {
+            before.submit("Run", note("1=z"));
+            edited.restore(before.snapshot());
+            edited.machine.onActiveVersion(2);
+            assertThat(edited.query("Read", note("all")).message()).contains("incomplete");
+        }
+    }
+
+    @Test
     void anEndlessFunctionFailsOnlyItsWrite(@TempDir Path directory) throws IOException {
         try (Driver driver =
                 new Driver(MeteredJar.open(Bugs.EndlessIndex.class, directory).create())) {

@@ -135,4 +135,11 @@ public abstract class Indexed {
             state.table("by-letter", Keys.LONG, Note.getDefaultInstance());
         }
     }
+
+    @Service(application = "indexed", proto = ProbeProto.class, name = "Probe", version = 2)
+    static final class Edited extends Indexed {
+        Edited(State state) {
+            super(state, 4);
+        }
+    }
 }
