@@ -35,7 +35,7 @@ final class UpgradingPageIT {
     private static final Path DOCUMENT = Path.of("../../docs/guides/upgrading.md");
     private static final String SECTION = "Upgrade a low-level state machine";
     private static final Path RUNNING = Path.of("../../docs/operating/running.md");
-    private static final Path NEXT = Path.of("src/test/resources/counter-2/src/main");
+    private static final Path NEXT = Path.of("src/test/resources/counter-2");
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** Of the event that tells of a fee. */
     private static final int FEE = 2;
