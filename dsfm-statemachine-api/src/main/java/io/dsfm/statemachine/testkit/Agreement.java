@@ -14,52 +14,43 @@ final class Agreement {
      * Throws {@link Mismatch} unless all instances agree; {@code kind} is the mutation that was applied to the input.
      */
     static void check(List<TestInstance> instances, Mutation kind) {
-        TestInstance first = instances.get(0);
+        Check ofReply = kind == Mutation.NONE ? Check.REPLY : Check.MALFORMED_INPUT;
         for (int i = 1; i < instances.size(); i++) {
             TestInstance other = instances.get(i);
-            OutputBuffer one = first.output();
-            OutputBuffer two = other.output();
-            if (!one.hasSameReplyAs(two)) {
-                Check check = kind == Mutation.NONE ? Check.REPLY : Check.MALFORMED_INPUT;
-                throw mismatch(
-                        check, "replies", instances, other, (a, b) -> a.output().hasSameReplyAs(b.output()));
-            }
-            if (!one.hasSameEventsAs(two)) {
-                throw mismatch(
-                        Check.EVENTS,
-                        "events",
-                        instances,
-                        other,
-                        (a, b) -> a.output().hasSameEventsAs(b.output()));
-            }
-            if (!one.hasSameTimersAs(two)) {
-                throw mismatch(
-                        Check.TIMERS,
-                        "timers scheduled or cancelled",
-                        instances,
-                        other,
-                        (a, b) -> a.output().hasSameTimersAs(b.output()));
-            }
-            if (first.digest() != other.digest()) {
-                throw mismatch(Check.DIGEST, "digests", instances, other, (a, b) -> a.digest() == b.digest());
-            }
+            require(ofReply, "replies", instances, other, (a, b) -> a.output().hasSameReplyAs(b.output()));
+            require(
+                    Check.EVENTS,
+                    "events",
+                    instances,
+                    other,
+                    (a, b) -> a.output().hasSameEventsAs(b.output()));
+            require(
+                    Check.TIMERS,
+                    "timers scheduled or cancelled",
+                    instances,
+                    other,
+                    (a, b) -> a.output().hasSameTimersAs(b.output()));
+            require(Check.DIGEST, "digests", instances, other, (a, b) -> a.digest() == b.digest());
         }
     }
 
-    private static Mismatch mismatch(
+    private static void require(
             Check check,
             String what,
             List<TestInstance> instances,
             TestInstance other,
             BiPredicate<TestInstance, TestInstance> same) {
+        TestInstance first = instances.get(0);
+        if (same.test(first, other)) {
+            return;
+        }
         List<String> details = new ArrayList<>();
         for (TestInstance instance : instances) {
             details.add(instance.label() + ": " + instance);
         }
-        TestInstance first = instances.get(0);
         boolean isRestored = other.isRestored() || first.isRestored();
         String text = what + " of '" + first.label() + "' and '" + other.label() + "' differ";
-        return Mismatch.between(
+        throw Mismatch.between(
                 isRestored ? Check.SNAPSHOT : check,
                 Blame.of(instances, other, same),
                 isRestored ? "behaviour changed after a restore: " + text : text,

@@ -138,13 +138,8 @@ final class ChildJvm implements AutoCloseable {
     }
 
     private void introduce(List<StateMachineProvider> providers) throws IOException {
-        try (Deadline deadline = new Deadline(process, TIMEOUT)) {
-            introduce(providers, deadline);
-        }
-    }
-
-    private void introduce(List<StateMachineProvider> providers, Deadline deadline) throws IOException {
-        try {
+        Deadline deadline = new Deadline(process, TIMEOUT);
+        try (deadline) {
             out.writeInt(providers.size());
             for (StateMachineProvider provider : providers) {
                 ProviderName.of(provider).writeTo(out);
@@ -185,6 +180,18 @@ final class ChildJvm implements AutoCloseable {
         return observations;
     }
 
+    /** Reruns a variant, and returns the first step with a banned action, or {@link Shrinker#NO_FAILURE}. */
+    int firstSeen(Check check, int variant, List<Step> steps) {
+        int before = observations.size();
+        run(variant, steps, true);
+        return observations.stream()
+                .skip(before)
+                .filter(seen -> seen.check() == check && seen.step() >= 0)
+                .mapToInt(Observation::step)
+                .min()
+                .orElse(Shrinker.NO_FAILURE);
+    }
+
     /**
      * Executes steps on new instances of a variant.
      *
@@ -192,13 +199,8 @@ final class ChildJvm implements AutoCloseable {
      * @param isWatched whether to record the use of files, threads and sockets
      */
     Trace run(int variant, List<Step> steps, boolean isWatched) {
-        try (Deadline deadline = new Deadline(process, timeout)) {
-            return run(variant, steps, isWatched, deadline);
-        }
-    }
-
-    private Trace run(int variant, List<Step> steps, boolean isWatched, Deadline deadline) {
-        try {
+        Deadline deadline = new Deadline(process, timeout);
+        try (deadline) {
             out.writeInt(variant);
             out.writeBoolean(isWatched);
             out.writeInt(allowed.size());

@@ -2,10 +2,8 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Finds out why a variant produces different bytes when it executes the same steps again. */
@@ -114,28 +112,22 @@ final class Diagnosis {
         return CodeScan.of(variant.provider(), List.of()).uses(SALTED);
     }
 
-    private Optional<RepeatCheck> differing(int place, Variant variant, List<Step> steps, JvmSettings jvmSettings) {
-        record Part(Check check, Function<JvmSettings, JvmSettings> only) {}
-        List<Part> parts = new ArrayList<>();
-        parts.add(new Part(Check.REPEATABILITY, all -> all));
-        parts.add(new Part(Check.LOCALE, JvmSettings::localeOnly));
-        parts.add(new Part(Check.TIME_ZONE, JvmSettings::timeZoneOnly));
-        parts.add(new Part(Check.CHARSET, JvmSettings::charsetOnly));
-        parts.add(new Part(Check.HASH_ORDER, JvmSettings::hashModeOnly));
-        Optional<RepeatCheck> together = Optional.empty();
-        for (Part part : parts) {
-            JvmSettings only = part.only().apply(jvmSettings);
-            Optional<RepeatCheck> found = compare(
-                    place, variant, steps, only, part.check(), "produces different bytes in a JVM with " + only);
-            if (found.isPresent() && part.check() != Check.REPEATABILITY) {
-                together.ifPresent(RepeatCheck::close);
+    private Optional<RepeatCheck> differing(int place, Variant variant, List<Step> steps, JvmSettings all) {
+        record Part(Check check, JvmSettings only) {}
+        String what = "produces different bytes in a JVM with ";
+        Optional<RepeatCheck> together = compare(place, variant, steps, all, Check.REPEATABILITY, what + all);
+        if (together.isEmpty()) {
+            return together;
+        }
+        for (Part part : List.of(
+                new Part(Check.LOCALE, new JvmSettings(all.locale(), "", "", "")),
+                new Part(Check.TIME_ZONE, new JvmSettings("", all.timeZone(), "", "")),
+                new Part(Check.CHARSET, new JvmSettings("", "", all.charset(), "")),
+                new Part(Check.HASH_ORDER, new JvmSettings("", "", "", all.identityHashes())))) {
+            Optional<RepeatCheck> found = compare(place, variant, steps, part.only(), part.check(), what + part.only());
+            if (found.isPresent()) {
+                together.get().close();
                 return found;
-            }
-            if (part.check() == Check.REPEATABILITY) {
-                together = found;
-                if (found.isEmpty()) {
-                    return found;
-                }
             }
         }
         return together;

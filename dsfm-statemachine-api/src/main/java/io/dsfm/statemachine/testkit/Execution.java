@@ -101,8 +101,8 @@ final class Execution implements AutoCloseable {
             query(query.bytes());
         } else if (step instanceof Step.Snapshot snapshot) {
             exchangeSnapshots(snapshot);
-        } else {
-            undo(step);
+        } else if (step instanceof Step.Undo undo) {
+            track(undo.variant()).ifPresent(track -> undo(undo, track));
         }
         freezes.forEach(FreezeTrack::onStep);
         return Digest64.append(stepDigest, originals.get(0).digest());
@@ -172,26 +172,20 @@ final class Execution implements AutoCloseable {
         restartTracks();
     }
 
-    private void undo(Step step) {
-        if (step instanceof Step.Mark mark) {
-            track(mark.variant()).ifPresent(UndoTrack::mark);
+    private void undo(Step.Undo step, UndoTrack track) {
+        if (step instanceof Step.Mark) {
+            track.mark();
         } else if (step instanceof Step.Try attempt) {
-            track(attempt.variant()).ifPresent(track -> {
-                at = track.triedPosition();
-                stepDigest = track.attempt(attempt.logged());
-            });
+            at = track.triedPosition();
+            stepDigest = track.attempt(attempt.logged());
         } else if (step instanceof Step.Revert revert) {
-            track(revert.variant()).ifPresent(track -> {
-                at = track.triedPosition();
-                track.revert(revert.depth());
-            });
-        } else if (step instanceof Step.Rewind rewind) {
-            track(rewind.variant()).ifPresent(track -> {
-                at = track.triedPosition();
-                track.rewind();
-            });
-        } else if (step instanceof Step.Forget forget) {
-            track(forget.variant()).ifPresent(UndoTrack::forget);
+            at = track.triedPosition();
+            track.revert(revert.depth());
+        } else if (step instanceof Step.Rewind) {
+            at = track.triedPosition();
+            track.rewind();
+        } else if (step instanceof Step.Forget) {
+            track.forget();
         }
     }
 

@@ -24,22 +24,6 @@ record JvmSettings(String locale, String timeZone, String charset, String identi
     /** Different digits, decimal separator and calendar, a single-byte charset, and sequential identity hash codes. */
     static final JvmSettings PERSIAN = new JvmSettings("fa-IR", "America/St_Johns", "ISO-8859-1", "3");
 
-    JvmSettings localeOnly() {
-        return new JvmSettings(locale, "", "", "");
-    }
-
-    JvmSettings timeZoneOnly() {
-        return new JvmSettings("", timeZone, "", "");
-    }
-
-    JvmSettings charsetOnly() {
-        return new JvmSettings("", "", charset, "");
-    }
-
-    JvmSettings hashModeOnly() {
-        return new JvmSettings("", "", "", identityHashes);
-    }
-
     /** The JVM options that apply these settings. */
     List<String> options() {
         List<String> options = new ArrayList<>();

@@ -5,34 +5,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
-/** Executes the same steps on one variant twice, in this JVM or in another one, and compares the two traces. */
-final class RepeatCheck implements AutoCloseable {
+/**
+ * Executes the same steps on one variant twice, in this JVM or in another one, and compares the two traces.
+ *
+ * @param repeated what the local repetitions run
+ */
+record RepeatCheck(Check check, Variant variant, Variant repeated, int place, String what, Optional<ChildJvm> process)
+        implements AutoCloseable {
 
     private static final int LOCAL_EXECUTIONS = 4;
     /** The pause before the last local execution: long enough to expose a millisecond clock. */
     private static final long LONGEST_PAUSE_NANOS = 4_000_000;
     /** Retries for reproducing a difference, since two executions can match by chance. */
     private static final int MAX_RETRIES = 64;
-
-    private final Check check;
-    private final Variant variant;
-    /** What the local repetitions run. */
-    private final Variant repeated;
-
-    private final int place;
-    private final String what;
-    private final Optional<ChildJvm> process;
-    private List<String> details = List.of();
-
-    private RepeatCheck(
-            Check check, Variant variant, Variant repeated, int place, String what, Optional<ChildJvm> process) {
-        this.check = check;
-        this.variant = variant;
-        this.repeated = repeated;
-        this.place = place;
-        this.what = what;
-        this.process = process;
-    }
 
     /** Compares several executions in this JVM. */
     static RepeatCheck here(Check check, Variant variant, String what) {
@@ -86,13 +71,9 @@ final class RepeatCheck implements AutoCloseable {
         for (int times = 1; times < MAX_RETRIES && there.last().equals(here.last()); times++) {
             there = again(steps);
         }
-        details = List.of("once:  " + here.last(), "again: " + there.last());
+        List<String> details = List.of("once:  " + here.last(), "again: " + there.last());
         Mismatch mismatch = new Mismatch(check, variant.name(), "'" + variant.name() + "' " + what, details);
         return new Trial.Found(mismatch, steps.size() - 1, position);
-    }
-
-    Check check() {
-        return check;
     }
 
     @Override

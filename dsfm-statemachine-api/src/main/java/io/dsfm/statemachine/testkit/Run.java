@@ -13,7 +13,7 @@ import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 
 /** One run of the kit: executes all steps, and shrinks a failure to a minimal counterexample. */
-final class Run {
+record Run(List<StateMachineProvider> providers, Trial trial, Options options, FailureText text) {
 
     /** Only this many of the last steps are kept for shrinking. */
     private static final int MAX_STEPS_TO_SHRINK = 100_000;
@@ -31,18 +31,6 @@ final class Run {
             Check.REPLY, Check.EVENTS, Check.TIMERS, Check.DIGEST, Check.MALFORMED_INPUT, Check.SNAPSHOT, Check.QUERY);
 
     record Options(StepSource.Plan plan, Recording recording, List<String> allowed, boolean isInThisProcessOnly) {}
-
-    private final List<StateMachineProvider> providers;
-    private final Trial trial;
-    private final Options options;
-    private final FailureText text;
-
-    Run(List<StateMachineProvider> providers, Trial trial, Options options, FailureText text) {
-        this.providers = providers;
-        this.trial = trial;
-        this.options = options;
-        this.text = text;
-    }
 
     TestKitReport execute() {
         checkProviders();
@@ -250,10 +238,11 @@ final class Run {
         List<Step> smallest = found.steps();
         boolean isShrunk = false;
         if (!smallest.isEmpty()) {
-            try (RecordedChildJvm process =
-                    new RecordedChildJvm(providers, found.variant(), mismatch.check(), options.allowed())) {
-                isShrunk = process.firstSeen(smallest) != Shrinker.NO_FAILURE;
-                smallest = isShrunk ? shrink(process::firstSeen, smallest) : smallest;
+            try (ChildJvm process = ChildJvm.start(JvmSettings.SAME, providers).allowing(options.allowed())) {
+                ToIntFunction<List<Step>> firstSeen =
+                        steps -> process.firstSeen(mismatch.check(), found.variant(), steps);
+                isShrunk = firstSeen.applyAsInt(smallest) != Shrinker.NO_FAILURE;
+                smallest = isShrunk ? shrink(firstSeen, smallest) : smallest;
             }
         }
         StateMachineProvider provider = providers.get(found.variant());

@@ -2,7 +2,7 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -59,16 +59,11 @@ final class StateIndex {
 
     /** Shows both snapshots around the first differing byte. */
     static List<String> difference(String one, byte[] oneBytes, String other, byte[] otherBytes) {
-        int at = 0;
-        int shorter = Math.min(oneBytes.length, otherBytes.length);
-        while (at < shorter && oneBytes[at] == otherBytes[at]) {
-            at++;
-        }
-        List<String> lines = new ArrayList<>();
-        lines.add("first difference at byte " + at + " of " + oneBytes.length + " and " + otherBytes.length);
-        lines.add(one + ": " + around(oneBytes, at));
-        lines.add(other + ": " + around(otherBytes, at));
-        return lines;
+        int at = Arrays.mismatch(oneBytes, otherBytes);
+        return List.of(
+                "first difference at byte " + at + " of " + oneBytes.length + " and " + otherBytes.length,
+                one + ": " + around(oneBytes, at),
+                other + ": " + around(otherBytes, at));
     }
 
     private static String around(byte[] bytes, int at) {

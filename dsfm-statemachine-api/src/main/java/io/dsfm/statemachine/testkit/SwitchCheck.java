@@ -56,10 +56,8 @@ final class SwitchCheck implements AutoCloseable {
     private void checkRollback(TestInstance copy) {
         long digest = copy.digest();
         byte[] snapshot = copy.snapshot();
-        Position position = new Position();
-        position.set(log.position());
-        TimerTable timers = new TimerTable();
-        timers.set(log.timers());
+        Position position = log.position().copy();
+        TimerTable timers = log.timers().copy();
         if (copy.isRevertible()) {
             copy.mark(position.index);
         }

@@ -56,11 +56,7 @@ final class TestInstance implements AutoCloseable {
     void switchTo(int version) {
         if (version != context.activeVersion) {
             context.activeVersion = version;
-            try {
-                machine.onActiveVersion(version);
-            } catch (Throwable e) {
-                throw threw(Mutation.NONE, e, "onActiveVersion(" + version + ")");
-            }
+            call("onActiveVersion(" + version + ")", () -> machine.onActiveVersion(version));
         }
         readDigest();
     }
@@ -175,14 +171,7 @@ final class TestInstance implements AutoCloseable {
         if (answer == null) {
             throw new Mismatch(Check.QUERY, label, "'" + label + "' answered a query with null", List.of());
         }
-        long before = digest;
-        if (readDigest() != before) {
-            throw new Mismatch(
-                    Check.QUERY,
-                    label,
-                    "a query changed the state of '" + label + "'",
-                    List.of("digest before: " + hex(before), "digest after:  " + hex(digest)));
-        }
+        requireUnchanged(Check.QUERY, "a query");
         return answer;
     }
 
@@ -200,7 +189,7 @@ final class TestInstance implements AutoCloseable {
         if (out.isClosed) {
             throw new Mismatch(Check.SNAPSHOT, label, "'" + label + "' closed the snapshot stream", List.of());
         }
-        requireUnchanged("writing a snapshot");
+        requireUnchanged(Check.SNAPSHOT, "writing a snapshot");
         return out.toByteArray();
     }
 
@@ -218,24 +207,20 @@ final class TestInstance implements AutoCloseable {
         if (frozen == null) {
             throw Mismatch.exact(Check.SNAPSHOT, label, "'" + label + "' returned null from freeze()", List.of());
         }
-        requireUnchanged("freezing a view");
+        requireUnchanged(Check.SNAPSHOT, "freezing a view");
         return frozen;
     }
 
     void release(Freezable.View frozen) {
-        try {
-            frozen.release();
-        } catch (Throwable e) {
-            throw threw(Mutation.NONE, e, "releasing a view");
-        }
-        requireUnchanged("releasing a view");
+        call("releasing a view", frozen::release);
+        requireUnchanged(Check.SNAPSHOT, "releasing a view");
     }
 
-    private void requireUnchanged(String action) {
+    private void requireUnchanged(Check check, String action) {
         long before = digest;
         if (readDigest() != before) {
             throw new Mismatch(
-                    Check.SNAPSHOT,
+                    check,
                     label,
                     action + " changed the state of '" + label + "'",
                     List.of("digest before: " + hex(before), "digest after:  " + hex(digest)));
@@ -275,7 +260,7 @@ final class TestInstance implements AutoCloseable {
             throw new Mismatch(Check.SNAPSHOT, label, "'" + label + "' failed to take over a state: " + e, e);
         }
         readDigest();
-        donor.requireUnchanged("a takeover by another instance");
+        donor.requireUnchanged(Check.SNAPSHOT, "a takeover by another instance");
         return true;
     }
 
@@ -300,28 +285,16 @@ final class TestInstance implements AutoCloseable {
     }
 
     void mark(long point) {
-        try {
-            ((Revertible) machine).mark(point);
-        } catch (Throwable e) {
-            throw threw(Mutation.NONE, e, "mark(" + point + ")");
-        }
+        call("mark(" + point + ")", () -> ((Revertible) machine).mark(point));
     }
 
     void revertTo(long point) {
-        try {
-            ((Revertible) machine).revertTo(point);
-        } catch (Throwable e) {
-            throw threw(Mutation.NONE, e, "revertTo(" + point + ")");
-        }
+        call("revertTo(" + point + ")", () -> ((Revertible) machine).revertTo(point));
         readDigest();
     }
 
     void forgetBefore(long point) {
-        try {
-            ((Revertible) machine).forgetBefore(point);
-        } catch (Throwable e) {
-            throw threw(Mutation.NONE, e, "forgetBefore(" + point + ")");
-        }
+        call("forgetBefore(" + point + ")", () -> ((Revertible) machine).forgetBefore(point));
     }
 
     long readDigest() {
@@ -346,6 +319,14 @@ final class TestInstance implements AutoCloseable {
 
     static String hex(long digest) {
         return HexFormat.of().toHexDigits(digest);
+    }
+
+    private void call(String what, Runnable method) {
+        try {
+            method.run();
+        } catch (Throwable e) {
+            throw threw(Mutation.NONE, e, what);
+        }
     }
 
     private void endCall() {

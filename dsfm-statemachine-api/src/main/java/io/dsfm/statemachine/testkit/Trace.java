@@ -1,6 +1,5 @@
 package io.dsfm.statemachine.testkit;
 
-import io.dsfm.statemachine.Digest64;
 import java.util.Arrays;
 import java.util.List;
 
@@ -46,14 +45,6 @@ record Trace(long[] digests, String failure, String last) {
     int firstDifference(Trace other) {
         int at = Arrays.mismatch(digests, other.digests);
         return at < 0 ? Shrinker.NO_FAILURE : at;
-    }
-
-    long digest() {
-        long digest = Digest64.EMPTY;
-        for (long step : digests) {
-            digest = Digest64.append(digest, step);
-        }
-        return digest;
     }
 
     /** Notified before and after each step. */

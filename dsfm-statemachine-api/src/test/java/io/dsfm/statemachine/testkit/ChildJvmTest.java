@@ -28,9 +28,9 @@ final class ChildJvmTest {
             Trace there = process.run(0, steps, false);
 
             assertThat(process.settings()).startsWith("locale ");
-            assertThat(there.digest())
+            assertThat(there.digests())
                     .isEqualTo(Trace.of(new Variant("right", providers.get(0)), steps)
-                            .digest());
+                            .digests());
         }
     }
 
