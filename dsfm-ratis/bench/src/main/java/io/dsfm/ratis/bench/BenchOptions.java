@@ -15,8 +15,10 @@ import java.time.Duration;
 public record BenchOptions(
         Subject subject, Baseline baseline, Schedule schedule, Durability durability, boolean hasTls) {
 
-    private static final int HEAP_MEGABYTES = 512;
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    /** The maximum heap size of each server. */
+    static final int HEAP_MEGABYTES = 512;
+    /** How long a side may take to start serving. */
+    static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     /** The client limit when plain Ratis is measured, because each Ratis client has its own threads. */
     public static final int PLAIN_CLIENTS_MAX = 64;
@@ -47,15 +49,5 @@ public record BenchOptions(
                 baseline.transport(),
                 "GRPC, because plain Ratis needs it for TLS");
         return new BenchOptions(subject, baseline, schedule, durability, true);
-    }
-
-    /** The maximum heap size of each server. */
-    int heapMegabytes() {
-        return HEAP_MEGABYTES;
-    }
-
-    /** How long a side may take to start serving. */
-    Duration startTimeout() {
-        return START_TIMEOUT;
     }
 }

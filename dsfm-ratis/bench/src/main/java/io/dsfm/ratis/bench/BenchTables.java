@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.SizeText;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.load.Measurement;
 import io.dsfm.ratis.harness.report.Block;
+import io.dsfm.ratis.harness.report.Columns;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.harness.report.Report;
 import io.dsfm.ratis.harness.report.Table;
@@ -72,45 +73,32 @@ final class BenchTables {
 
     /** One row per load and side, with all rounds merged. */
     static Table results(BenchReport run) {
-        Table table = new Table(
-                "load",
-                "side",
-                ">p50",
-                ">p90",
-                ">p99",
-                ">p99.9",
-                ">p99.99",
-                ">max",
-                ">results/s",
-                ">CPU s/M",
-                ">cores",
-                ">alloc B",
-                ">load avg",
-                "");
+        record Row(Load load, String side, List<Round> rounds, Round all) {}
+        List<Row> rows = new ArrayList<>();
         for (Column column : run.columns()) {
             for (BenchReport.Side side : run.sides()) {
                 List<Round> rounds = run.rounds(side, column);
                 if (!rounds.isEmpty()) {
-                    Round all = Column.together(rounds);
-                    table.row(
-                            column.load().title(),
-                            side.name(),
-                            latency(all, 50),
-                            latency(all, 90),
-                            latency(all, 99),
-                            latency(all, 99.9),
-                            latency(all, 99.99),
-                            latency(all, 100),
-                            Numbers.fixed(all.measurement().perSecond(), 0),
-                            Numbers.fixed(all.cpuMicrosPerAnswer(), 0),
-                            Numbers.fixed(all.cores(), 2),
-                            Numbers.fixed(all.leaderBytesPerAnswer(), 0),
-                            Numbers.fixed(all.usage().loadAverage(), 1),
-                            problems(column.load(), rounds));
+                    rows.add(new Row(column.load(), side.name(), rounds, Column.together(rounds)));
                 }
             }
         }
-        return table;
+        return new Columns<Row>()
+                .add("load", row -> row.load().title())
+                .add("side", Row::side)
+                .add(">p50", row -> latency(row.all(), 50))
+                .add(">p90", row -> latency(row.all(), 90))
+                .add(">p99", row -> latency(row.all(), 99))
+                .add(">p99.9", row -> latency(row.all(), 99.9))
+                .add(">p99.99", row -> latency(row.all(), 99.99))
+                .add(">max", row -> latency(row.all(), 100))
+                .add(">results/s", row -> Numbers.fixed(row.all().measurement().perSecond(), 0))
+                .add(">CPU s/M", row -> Numbers.fixed(row.all().cpuMicrosPerAnswer(), 0))
+                .add(">cores", row -> Numbers.fixed(row.all().cores(), 2))
+                .add(">alloc B", row -> Numbers.fixed(row.all().leaderBytesPerAnswer(), 0))
+                .add(">load avg", row -> Numbers.fixed(row.all().usage().loadAverage(), 1))
+                .add("", row -> problems(row.load(), row.rounds()))
+                .table(rows);
     }
 
     private static Text problems(Load load, List<Round> rounds) {

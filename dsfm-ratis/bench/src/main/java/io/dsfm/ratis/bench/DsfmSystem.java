@@ -1,5 +1,8 @@
 package io.dsfm.ratis.bench;
 
+import static io.dsfm.ratis.bench.BenchOptions.HEAP_MEGABYTES;
+import static io.dsfm.ratis.bench.BenchOptions.START_TIMEOUT;
+
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.ClientThreads;
 import io.dsfm.ratis.client.GroupClient;
@@ -64,7 +67,7 @@ final class DsfmSystem implements SystemUnderTest {
         for (int i = 1; certificates != null && i <= subject.nodes(); i++) {
             tls.put("n" + i, certificates.node(GROUP, "n" + i, NodeConfig.ClientCertificates.NONE));
         }
-        ProcessOptions process = process(options.heapMegabytes());
+        ProcessOptions process = process(HEAP_MEGABYTES);
         LocalCluster cluster =
                 LocalCluster.start(ClusterOptions.of(subject.application(), directory, subject.variantNames())
                         .withConfiguration(config -> config.with(subject.release())
@@ -73,13 +76,13 @@ final class DsfmSystem implements SystemUnderTest {
                                 .with(tls.get(config.node())))
                         .withFlags(List.of("-D" + Durability.PROPERTY + "="
                                 + options.durability().label()))
-                        .withHeapMegabytes(options.heapMegabytes())
-                        .withStartTimeout(options.startTimeout()));
+                        .withHeapMegabytes(HEAP_MEGABYTES)
+                        .withStartTimeout(START_TIMEOUT));
         DsfmSystem started = new DsfmSystem(
                 cluster, new ArrayList<>(), subject.release() == NodeConfig.Release.LOCAL, options.durability());
         try {
-            cluster.awaitLeader(options.startTimeout());
-            started.requireDurability(options.startTimeout());
+            cluster.awaitLeader(START_TIMEOUT);
+            started.requireDurability(START_TIMEOUT);
             for (int i = 0; i < subject.clients(); i++) {
                 started.clients.add(started.threads.connect(new ClientOptions(
                                 cluster.clientAddresses(),

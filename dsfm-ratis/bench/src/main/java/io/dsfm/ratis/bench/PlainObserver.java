@@ -17,17 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-final class PlainObserver implements AutoCloseable {
+record PlainObserver(List<NodeConfig> configs, RaftClient client) implements AutoCloseable {
 
     private static final long POLL_MILLIS = 20;
-
-    private final List<NodeConfig> configs;
-    private final RaftClient client;
-
-    private PlainObserver(List<NodeConfig> configs, RaftClient client) {
-        this.configs = configs;
-        this.client = client;
-    }
 
     static PlainObserver of(List<NodeConfig> configs, PlainTransport transport) {
         return new PlainObserver(

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.bench;
 
+import static io.dsfm.ratis.bench.BenchOptions.HEAP_MEGABYTES;
+
 import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.NodeCommandLine;
@@ -123,7 +125,7 @@ final class PlainProcesses implements AutoCloseable {
         NodeConfigWriter.write(config, file);
         List<String> command = NodeCommandLine.of(
                 PlainRatisNode.class,
-                options.heapMegabytes(),
+                HEAP_MEGABYTES,
                 List.of(
                         file.toString(),
                         options.baseline().settings().name(),

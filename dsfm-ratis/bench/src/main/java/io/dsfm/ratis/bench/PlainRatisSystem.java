@@ -1,5 +1,7 @@
 package io.dsfm.ratis.bench;
 
+import static io.dsfm.ratis.bench.BenchOptions.START_TIMEOUT;
+
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.raft.Durability;
@@ -30,16 +32,19 @@ final class PlainRatisSystem implements SystemUnderTest {
 
     private final BenchOptions options;
     private final PlainProcesses servers;
-    private final List<PlainClient> clients;
+    private final List<PlainClient> clients = new ArrayList<>();
     private final PlainObserver observer;
     private long submitted;
 
-    private PlainRatisSystem(
-            BenchOptions options, PlainProcesses servers, List<PlainClient> clients, PlainObserver observer) {
+    private PlainRatisSystem(BenchOptions options, PlainProcesses servers) {
         this.options = options;
         this.servers = servers;
-        this.clients = clients;
-        this.observer = observer;
+        PlainTransport transport = options.baseline().transport();
+        int count = options.subject().clients();
+        for (int i = 0; i < count; i++) {
+            clients.add(PlainClient.connect(servers.configs().get(0), transport, Math.max(1, CLIENT_THREADS / count)));
+        }
+        this.observer = PlainObserver.of(servers.configs(), transport);
     }
 
     /** Starts the servers with default options, for the demo's comparisons. */
@@ -50,15 +55,7 @@ final class PlainRatisSystem implements SystemUnderTest {
 
     /** Starts the servers, and waits until a leader responds. */
     static PlainRatisSystem start(BenchOptions options, Path directory) throws InterruptedException {
-        PlainProcesses servers = PlainProcesses.start(options, directory);
-        PlainTransport transport = options.baseline().transport();
-        int count = options.subject().clients();
-        List<PlainClient> clients = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            clients.add(PlainClient.connect(servers.configs().get(0), transport, Math.max(1, CLIENT_THREADS / count)));
-        }
-        PlainRatisSystem started =
-                new PlainRatisSystem(options, servers, clients, PlainObserver.of(servers.configs(), transport));
+        PlainRatisSystem started = new PlainRatisSystem(options, PlainProcesses.start(options, directory));
         try {
             started.awaitService();
             return started;
@@ -69,9 +66,9 @@ final class PlainRatisSystem implements SystemUnderTest {
     }
 
     private void awaitService() throws InterruptedException {
-        long deadline = System.nanoTime() + options.startTimeout().toNanos();
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         // Until the ports are open, the Ratis client would log every attempt, over Netty with a stack trace.
-        servers.awaitListening(options.startTimeout());
+        servers.awaitListening(START_TIMEOUT);
         CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> clients.forEach(PlainClient::awaitLeader));
         while (true) {
             requireTime(deadline);
@@ -89,7 +86,7 @@ final class PlainRatisSystem implements SystemUnderTest {
     private void requireTime(long deadline) {
         servers.requireAlive();
         if (System.nanoTime() - deadline > 0) {
-            throw new BenchException("timed out waiting for a plain Ratis leader: timeout=" + options.startTimeout());
+            throw new BenchException("timed out waiting for a plain Ratis leader: timeout=" + START_TIMEOUT);
         }
     }
 

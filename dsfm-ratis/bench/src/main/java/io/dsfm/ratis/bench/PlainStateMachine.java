@@ -28,7 +28,8 @@ final class PlainStateMachine extends BaseStateMachine {
 
     private final StateMachine application;
     private final PlainResult answer = new PlainResult();
-    private final Context context = new Context();
+    private long sequence;
+    private long timestampNanos;
 
     PlainStateMachine(StateMachine application) {
         this.application = application;
@@ -54,11 +55,12 @@ final class PlainStateMachine extends BaseStateMachine {
         LogEntryProto entry = transaction.getLogEntry();
         ByteString data = entry.getStateMachineLogEntry().getLogData();
         ByteBuffer bytes = data.asReadOnlyByteBuffer();
-        context.next(entry.getIndex(), bytes.getLong(), bytes.getLong());
+        timestampNanos = Math.max(timestampNanos, bytes.getLong());
+        InputContext context = new ResultCheck.Context(entry.getIndex(), ++sequence, timestampNanos, bytes.getLong());
         answer.begin();
         application.execute(context, bytes.slice(), answer);
         updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
-        byte[] encoded = answer.encode(context.index, context.sequence, context.timestampNanos);
+        byte[] encoded = answer.encode(entry.getIndex(), sequence, timestampNanos);
         return CompletableFuture.completedFuture(Message.valueOf(UnsafeByteOperations.unsafeWrap(encoded)));
     }
 
@@ -66,39 +68,5 @@ final class PlainStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
-    }
-
-    private static final class Context implements InputContext {
-        private long index;
-        private long sequence;
-        private long timestampNanos;
-        private long clientId;
-
-        void next(long entryIndex, long entryTimestampNanos, long entryClientId) {
-            index = entryIndex;
-            clientId = entryClientId;
-            sequence++;
-            timestampNanos = Math.max(timestampNanos, entryTimestampNanos);
-        }
-
-        @Override
-        public long index() {
-            return index;
-        }
-
-        @Override
-        public long sequence() {
-            return sequence;
-        }
-
-        @Override
-        public long timestampNanos() {
-            return timestampNanos;
-        }
-
-        @Override
-        public long clientId() {
-            return clientId;
-        }
     }
 }

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.bench;
 
-import java.util.Arrays;
+import io.dsfm.ratis.harness.report.Numbers;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
@@ -23,12 +23,7 @@ record Ratio(List<Double> pairs) {
 
     /** The median, or NaN if no pair has a ratio. */
     double median() {
-        double[] sorted = sorted();
-        int half = sorted.length / 2;
-        if (sorted.length == 0) {
-            return Double.NaN;
-        }
-        return sorted.length % 2 == 1 ? sorted[half] : (sorted[half - 1] + sorted[half]) / 2;
+        return Numbers.median(sorted());
     }
 
     /** The smallest ratio, or NaN if there is none. */
@@ -44,11 +39,10 @@ record Ratio(List<Double> pairs) {
     }
 
     private double[] sorted() {
-        double[] values = pairs.stream()
+        return pairs.stream()
                 .mapToDouble(Double::doubleValue)
                 .filter(value -> !Double.isNaN(value))
+                .sorted()
                 .toArray();
-        Arrays.sort(values);
-        return values;
     }
 }

@@ -108,5 +108,5 @@ final class ResultCheck {
         return firstFailure.get();
     }
 
-    private record Context(long index, long sequence, long timestampNanos, long clientId) implements InputContext {}
+    record Context(long index, long sequence, long timestampNanos, long clientId) implements InputContext {}
 }

@@ -39,8 +39,7 @@ final class Comparison {
 
     private record Turn(Route route, int inFlight, List<Sample> samples) {
         double median(ToDoubleFunction<Sample> figure) {
-            double[] sorted = samples.stream().mapToDouble(figure).sorted().toArray();
-            return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
+            return Numbers.median(samples.stream().mapToDouble(figure).sorted().toArray());
         }
 
         String millis(double percentile) {

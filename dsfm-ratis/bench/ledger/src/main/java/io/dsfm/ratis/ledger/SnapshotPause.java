@@ -116,7 +116,8 @@ final class SnapshotPause implements Callable<Integer> {
     }
 
     /** Stands in for the node: numbers the inputs, and counts their events. */
-    private static final class Driver implements InputContext, Outputs {
+    private static final class Driver implements Outputs {
+        private record Context(long index, long sequence, long timestampNanos, long clientId) implements InputContext {}
 
         private long sequence;
         private int events;
@@ -124,28 +125,9 @@ final class SnapshotPause implements Callable<Integer> {
         int execute(StateMachine machine, byte[] input) {
             sequence++;
             events = 0;
-            machine.execute(this, ByteBuffer.wrap(input).asReadOnlyBuffer(), this);
+            Context context = new Context(sequence, sequence, sequence, 1);
+            machine.execute(context, ByteBuffer.wrap(input).asReadOnlyBuffer(), this);
             return events;
-        }
-
-        @Override
-        public long index() {
-            return sequence;
-        }
-
-        @Override
-        public long sequence() {
-            return sequence;
-        }
-
-        @Override
-        public long timestampNanos() {
-            return sequence;
-        }
-
-        @Override
-        public long clientId() {
-            return 1;
         }
 
         @Override

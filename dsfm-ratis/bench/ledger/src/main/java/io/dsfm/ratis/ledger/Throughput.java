@@ -1,6 +1,7 @@
 package io.dsfm.ratis.ledger;
 
 import io.dsfm.bench.ledger.TableLedger;
+import io.dsfm.ratis.harness.report.Numbers;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,7 +85,7 @@ final class Throughput implements Callable<Integer> {
     private static String median(double[] percents) {
         Arrays.sort(percents);
         int last = percents.length - 1;
-        double median = (percents[last / 2] + percents[(last + 1) / 2]) / 2;
+        double median = Numbers.median(percents);
         return String.format(Locale.ROOT, "%.0f %% (%.0f to %.0f)", median, percents[0], percents[last]);
     }
 }

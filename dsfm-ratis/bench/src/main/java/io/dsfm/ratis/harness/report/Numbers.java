@@ -7,6 +7,12 @@ public final class Numbers {
 
     private Numbers() {}
 
+    /** The middle value, or the mean of the two middle values; NaN if there are none. */
+    public static double median(double[] ascending) {
+        int count = ascending.length;
+        return count == 0 ? Double.NaN : (ascending[(count - 1) / 2] + ascending[count / 2]) / 2;
+    }
+
     /** Formats a duration with a suitable unit: 950 µs, 1.3 ms, 240 ms, 2.50 s. */
     public static String micros(double micros) {
         if (micros >= 1e6) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Renders a report for a terminal. Plots and bars fit in 80 columns; tables are as wide as their content. */
-final class TextRenderer {
+record TextRenderer(boolean isColoured) {
 
     private static final int PLOT_COLUMNS = 66;
     private static final int PLOT_ROWS = 9;
@@ -17,12 +17,6 @@ final class TextRenderer {
     private static final String COLUMN_TOPS = " ▁▂▃▄▅▆▇█";
 
     private static final String BAR_ENDS = " ▏▎▍▌▋▊▉";
-
-    private final boolean isColoured;
-
-    TextRenderer(boolean isColoured) {
-        this.isColoured = isColoured;
-    }
 
     String render(Report report) {
         List<String> lines = new ArrayList<>();

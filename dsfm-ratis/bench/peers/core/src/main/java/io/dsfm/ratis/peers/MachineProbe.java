@@ -12,6 +12,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
@@ -72,30 +73,25 @@ public final class MachineProbe {
         return nanos;
     }
 
-    /** The flag over which two threads wake each other. */
-    private static final class Turn {
-        volatile boolean isRemote;
-    }
-
     private static Histogram wakeUps(int times) throws InterruptedException {
         Histogram nanos = new Histogram(3);
         Thread here = Thread.currentThread();
-        Turn turn = new Turn();
+        AtomicBoolean isOthersTurn = new AtomicBoolean();
         Thread other = new Thread(() -> {
             for (int i = 0; i < times; i++) {
-                while (!turn.isRemote) {
+                while (!isOthersTurn.get()) {
                     LockSupport.park();
                 }
-                turn.isRemote = false;
+                isOthersTurn.set(false);
                 LockSupport.unpark(here);
             }
         });
         other.start();
         for (int i = 0; i < times; i++) {
             long start = System.nanoTime();
-            turn.isRemote = true;
+            isOthersTurn.set(true);
             LockSupport.unpark(other);
-            while (turn.isRemote) {
+            while (isOthersTurn.get()) {
                 LockSupport.park();
             }
             nanos.recordValue(System.nanoTime() - start);

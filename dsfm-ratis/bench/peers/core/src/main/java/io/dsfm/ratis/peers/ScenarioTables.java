@@ -1,13 +1,13 @@
 package io.dsfm.ratis.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dsfm.ratis.harness.report.Columns;
 import io.dsfm.ratis.harness.report.Table;
+import io.dsfm.ratis.peers.Summary.SetupRows;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 import java.util.stream.Collectors;
-import java.util.stream.DoubleStream;
 
 /** Prints the results of {@link Drill}s. Runs are not merged, because their worst cases are the point. */
 final class ScenarioTables {
@@ -26,70 +26,48 @@ final class ScenarioTables {
     }
 
     private static Table totals(List<JsonNode> rows) {
-        Table table = new Table(
-                "peer",
-                "setup",
-                ">MiB",
-                ">rate",
-                ">seconds",
-                ">p50",
-                ">p99",
-                ">p99.99",
-                ">max",
-                ">without answers",
-                ">failed requests",
-                ">GC pause");
-        for (JsonNode row : measurements(rows, "scenario")) {
-            table.row(
-                    row.path("peer").asText(),
-                    row.path("setup").asText(),
-                    row.path("stateMebibytes").asLong(),
-                    row.path("rate").asLong(),
-                    figure(row, "seconds"),
-                    figure(row, "p50Millis"),
-                    figure(row, "p99Millis"),
-                    figure(row, "p9999Millis"),
-                    figure(row, "maxMillis"),
-                    figure(row, "stalledMillis"),
-                    row.path("failures").asLong(),
-                    figure(row, "gcMillis"));
-        }
-        return table;
+        return new Columns<JsonNode>()
+                .add("peer", row -> row.path("peer").asText())
+                .add("setup", row -> row.path("setup").asText())
+                .add(">MiB", row -> row.path("stateMebibytes").asLong())
+                .add(">rate", row -> row.path("rate").asLong())
+                .add(">seconds", row -> figure(row, "seconds"))
+                .add(">p50", row -> figure(row, "p50Millis"))
+                .add(">p99", row -> figure(row, "p99Millis"))
+                .add(">p99.99", row -> figure(row, "p9999Millis"))
+                .add(">max", row -> figure(row, "maxMillis"))
+                .add(">without answers", row -> figure(row, "stalledMillis"))
+                .add(">failed requests", row -> row.path("failures").asLong())
+                .add(">GC pause", row -> figure(row, "gcMillis"))
+                .table(measurements(rows, "scenario"));
     }
 
     private static Table events(List<JsonNode> rows) {
-        Table table = new Table(
-                "peer",
-                "setup",
-                "event",
-                ">times",
-                ">longest wait",
-                ">without answers",
-                ">GC pause",
-                ">lasted (s)",
-                ">in the quorum (s)",
-                ">caught up (s)");
         Map<List<String>, List<JsonNode>> byEvent = measurements(rows, "event").stream()
                 .collect(Collectors.groupingBy(
                         row -> List.of(
                                 row.path("peer").asText(),
                                 row.path("setup").asText(),
-                                row.path("event").asText() + (row.has("problem") ? " (failed)" : ""),
+                                event(row),
                                 row.path("run").asText()),
                         LinkedHashMap::new,
                         Collectors.toList()));
-        byEvent.forEach((key, events) -> table.row(
-                key.get(0),
-                key.get(1),
-                key.get(2),
-                events.size(),
-                max(events, "maxMillis"),
-                Summary.figure(values(events, "stalledMillis").sum()),
-                max(events, "gcMillis"),
-                max(events, "seconds"),
-                max(events, "quorumSeconds"),
-                max(events, "caughtUpSeconds")));
-        return table;
+        return new Columns<SetupRows>()
+                .add("peer", events -> events.text("peer"))
+                .add("setup", events -> events.text("setup"))
+                .add("event", events -> event(events.rows().get(0)))
+                .add(">times", events -> events.runs("event"))
+                .add(">longest wait", events -> events.max("event", "maxMillis"))
+                .add(">without answers", events -> Summary.figure(events.sum("stalledMillis")))
+                .add(">GC pause", events -> events.max("event", "gcMillis"))
+                .add(">lasted (s)", events -> events.max("event", "seconds"))
+                .add(">in the quorum (s)", events -> events.max("event", "quorumSeconds"))
+                .add(">caught up (s)", events -> events.max("event", "caughtUpSeconds"))
+                .table(byEvent.values().stream().map(SetupRows::new).toList());
+    }
+
+    private static String event(JsonNode row) {
+        return row.path("event").asText() + (row.has("problem") ? " (failed)" : "");
     }
 
     private static List<JsonNode> measurements(List<JsonNode> rows, String name) {
@@ -100,16 +78,5 @@ final class ScenarioTables {
 
     private static String figure(JsonNode row, String field) {
         return Summary.figure(row.path(field).asDouble());
-    }
-
-    private static String max(List<JsonNode> rows, String field) {
-        OptionalDouble max = values(rows, field).max();
-        return max.isPresent() ? Summary.figure(max.getAsDouble()) : "-";
-    }
-
-    private static DoubleStream values(List<JsonNode> rows, String field) {
-        return rows.stream()
-                .filter(row -> row.has(field))
-                .mapToDouble(row -> row.get(field).asDouble());
     }
 }

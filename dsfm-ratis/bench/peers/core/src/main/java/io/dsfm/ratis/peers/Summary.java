@@ -1,30 +1,23 @@
 package io.dsfm.ratis.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.dsfm.ratis.harness.report.Columns;
 import io.dsfm.ratis.harness.report.Numbers;
-import io.dsfm.ratis.harness.report.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Prints a results file as tables. Each figure is the median over the selected runs. */
-public final class Summary {
-
-    private final List<JsonNode> rows;
-
-    private Summary(List<JsonNode> rows) {
-        this.rows = rows;
-    }
+public record Summary(List<JsonNode> rows) {
 
     /** Arguments: the results file, and optionally a run id. Without one, all but quick runs are included. */
     public static void main(String[] args) throws IOException {
@@ -75,129 +68,98 @@ public final class Summary {
 
     private void printNetwork(String title) {
         System.out.println("\n## Latency with " + title + " (microseconds)\n");
-        List<String> rates = measurements("open-");
-        List<String> columns =
-                new ArrayList<>(List.of("1 in flight: p50", "p99", "CPU us/request", "runs", "spread of p50"));
-        columns.addAll(columns(rates, "open-", "", List.of("/s: p50 / p99 / p99.9")));
-        table(
-                List.of("closed-1"),
-                columns,
-                setup -> Stream.concat(
-                                Stream.of(
-                                        setup.median("closed-1", "p50Micros"),
-                                        setup.median("closed-1", "p99Micros"),
-                                        setup.median("closed-1", "cpuMicrosPerRequest"),
-                                        setup.runs("closed-1"),
-                                        setup.spread("closed-1", "p50Micros")),
-                                rates.stream().map(setup::openLoop))
-                        .toList());
+        Columns<SetupRows> latency = columns()
+                .add(">1 in flight: p50", setup -> setup.median("closed-1", "p50Micros"))
+                .add(">p99", setup -> setup.median("closed-1", "p99Micros"))
+                .add(">CPU us/request", setup -> setup.median("closed-1", "cpuMicrosPerRequest"))
+                .add(">runs", setup -> setup.runs("closed-1"))
+                .add(">spread of p50", setup -> setup.spread("closed-1", "p50Micros"));
+        for (String rate : measurements("open-")) {
+            latency.add(">" + size(rate) + "/s: p50 / p99 / p99.9", setup -> setup.openLoop(rate));
+        }
+        table(List.of("closed-1"), latency);
 
         System.out.println("\n## The network as measured (microseconds; round trips of a probe,"
                 + " then the packets between nodes with 1 request in flight)\n");
-        table(
-                List.of("round-trip"),
-                List.of(
-                        "between nodes, TCP / UDP",
-                        "client to node, TCP / UDP",
-                        "one-way delay p50 / p99",
-                        "packets/request",
-                        "delay line CPU us/request"),
-                setup -> List.of(
-                        setup.pair("round-trip", "nodeTcpMicros", "nodeUdpMicros"),
-                        setup.pair("round-trip", "clientTcpMicros", "clientUdpMicros"),
-                        setup.pair("closed-1", "delayP50Micros", "delayP99Micros"),
-                        setup.median("closed-1", "delayedPacketsPerRequest"),
-                        setup.median("closed-1", "delayCpuMicrosPerRequest")));
+        Columns<SetupRows> network = columns()
+                .add(">between nodes, TCP / UDP", setup -> setup.pair("round-trip", "nodeTcpMicros", "nodeUdpMicros"))
+                .add(
+                        ">client to node, TCP / UDP",
+                        setup -> setup.pair("round-trip", "clientTcpMicros", "clientUdpMicros"))
+                .add(">one-way delay p50 / p99", setup -> setup.pair("closed-1", "delayP50Micros", "delayP99Micros"))
+                .add(">packets/request", setup -> setup.median("closed-1", "delayedPacketsPerRequest"))
+                .add(">delay line CPU us/request", setup -> setup.median("closed-1", "delayCpuMicrosPerRequest"));
+        table(List.of("round-trip"), network);
         printVerdicts();
     }
 
     private void printLoad() {
         System.out.println("\n## Closed loop, 1 request in flight (microseconds)\n");
-        table(
-                List.of("closed-1"),
-                List.of(
-                        "p50",
-                        "p99",
-                        "p99.9",
-                        "max",
-                        "requests/s",
-                        "CPU us/request",
-                        "CPU % of the machine when idle",
-                        "runs",
-                        "spread of p50"),
-                setup -> List.of(
-                        setup.median("closed-1", "p50Micros"),
-                        setup.median("closed-1", "p99Micros"),
-                        setup.median("closed-1", "p999Micros"),
-                        setup.median("closed-1", "maxMicros"),
-                        setup.median("closed-1", "perSecond"),
-                        setup.median("closed-1", "cpuMicrosPerRequest"),
-                        setup.median("idle", "ownCpuPercent"),
-                        setup.runs("closed-1"),
-                        setup.spread("closed-1", "p50Micros")));
+        Columns<SetupRows> single = columns()
+                .add(">p50", setup -> setup.median("closed-1", "p50Micros"))
+                .add(">p99", setup -> setup.median("closed-1", "p99Micros"))
+                .add(">p99.9", setup -> setup.median("closed-1", "p999Micros"))
+                .add(">max", setup -> setup.median("closed-1", "maxMicros"))
+                .add(">requests/s", setup -> setup.median("closed-1", "perSecond"))
+                .add(">CPU us/request", setup -> setup.median("closed-1", "cpuMicrosPerRequest"))
+                .add(">CPU % of the machine when idle", setup -> setup.median("idle", "ownCpuPercent"))
+                .add(">runs", setup -> setup.runs("closed-1"))
+                .add(">spread of p50", setup -> setup.spread("closed-1", "p50Micros"));
+        table(List.of("closed-1"), single);
 
         System.out.println(
                 "\n## Throughput with N requests in flight" + " (requests/s; latency p50 / p99 in microseconds)\n");
         List<String> windows = measurements("window-");
-        table(
-                windows,
-                columns(windows, "window-", "N=", List.of(" req/s", " p50 / p99", " CPU us/req", " spread")),
-                setup -> windows.stream()
-                        .flatMap(window -> Stream.of(
-                                setup.median(window, "perSecond"),
-                                setup.pair(window, "p50Micros", "p99Micros"),
-                                setup.median(window, "cpuMicrosPerRequest"),
-                                setup.spread(window, "perSecond")))
-                        .toList());
+        Columns<SetupRows> throughput = columns();
+        for (String window : windows) {
+            String heading = ">N=" + size(window);
+            throughput
+                    .add(heading + " req/s", setup -> setup.median(window, "perSecond"))
+                    .add(heading + " p50 / p99", setup -> setup.pair(window, "p50Micros", "p99Micros"))
+                    .add(heading + " CPU us/req", setup -> setup.median(window, "cpuMicrosPerRequest"))
+                    .add(heading + " spread", setup -> setup.spread(window, "perSecond"));
+        }
+        table(windows, throughput);
 
         System.out.println("\n## Open loop at a fixed rate (microseconds from the due time:"
                 + " p50 / p99 / p99.9; the rate reached where it was not sustained)\n");
         List<String> rates = measurements("open-");
-        table(
-                rates,
-                columns(rates, "open-", "", List.of("/s")),
-                setup -> rates.stream().map(setup::openLoop).toList());
+        Columns<SetupRows> open = columns();
+        rates.forEach(rate -> open.add(">" + size(rate) + "/s", setup -> setup.openLoop(rate)));
+        table(rates, open);
     }
 
     private void printFailovers() {
         for (String failover : measurements("failover-")) {
-            System.out.println("\n## Failover under " + failover.substring("failover-".length()) + " requests/s:"
+            System.out.println("\n## Failover under " + size(failover) + " requests/s:"
                     + " from kill -9 of the leader to the first result of a new request (milliseconds)\n");
-            table(
-                    List.of(failover),
-                    List.of("median", "min", "max", "repetitions", "unknown outcomes", "restart to caught up, median"),
-                    setup -> List.of(
-                            setup.median(failover, "failoverMillis"), setup.min(failover, "failoverMillis"),
-                            setup.max(failover, "failoverMillis"), setup.runs(failover),
-                            setup.median(failover, "unknownOutcomes"), setup.median(failover, "rejoinMillis")));
+            Columns<SetupRows> columns = columns()
+                    .add(">median", setup -> setup.median(failover, "failoverMillis"))
+                    .add(">min", setup -> setup.min(failover, "failoverMillis"))
+                    .add(">max", setup -> setup.max(failover, "failoverMillis"))
+                    .add(">repetitions", setup -> setup.runs(failover))
+                    .add(">unknown outcomes", setup -> setup.median(failover, "unknownOutcomes"))
+                    .add(">restart to caught up, median", setup -> setup.median(failover, "rejoinMillis"));
+            table(List.of(failover), columns);
         }
     }
 
     private void printVerdicts() {
         System.out.println("\n## Verdicts, memory and background load\n");
-        table(
-                List.of("verdict"),
-                List.of(
-                        "verdict",
-                        "requests",
-                        "unknown",
-                        "peak RSS of a server (MB)",
-                        "CPU used by others % median",
-                        "max",
-                        "stolen %",
-                        "load average"),
-                setup -> List.of(
-                        setup.verdicts(), setup.median("verdict", "acknowledged"),
-                        setup.median("verdict", "unknownOutcomes"), setup.median("verdict", "peakResidentMegabytes"),
-                        setup.median("", "otherCpuPercent"), setup.max("", "otherCpuPercent"),
-                        setup.median("", "stolenCpuPercent"), setup.median("", "loadAverage")));
+        Columns<SetupRows> columns = columns()
+                .add("verdict", SetupRows::verdicts)
+                .add(">requests", setup -> setup.median("verdict", "acknowledged"))
+                .add(">unknown", setup -> setup.median("verdict", "unknownOutcomes"))
+                .add(">peak RSS of a server (MB)", setup -> setup.median("verdict", "peakResidentMegabytes"))
+                .add(">CPU used by others % median", setup -> setup.median("", "otherCpuPercent"))
+                .add(">max", setup -> setup.max("", "otherCpuPercent"))
+                .add(">stolen %", setup -> setup.median("", "stolenCpuPercent"))
+                .add(">load average", setup -> setup.median("", "loadAverage"));
+        table(List.of("verdict"), columns);
     }
 
     /** Prints a table with one row per setup that has any of the measurements. */
-    private void table(List<String> measurements, List<String> columns, Function<SetupRows, List<String>> cells) {
-        List<String> header = new ArrayList<>(List.of("peer", "setup", "durability"));
-        columns.forEach(column -> header.add(column.equals("verdict") ? column : ">" + column));
-        Table table = new Table(header.toArray(String[]::new));
+    private void table(List<String> measurements, Columns<SetupRows> columns) {
         Map<List<String>, List<JsonNode>> bySetup = rows.stream()
                 .collect(Collectors.groupingBy(
                         row -> List.of(
@@ -206,16 +168,24 @@ public final class Summary {
                                 row.path("durability").asText()),
                         LinkedHashMap::new,
                         Collectors.toList()));
-        bySetup.forEach((key, setupRows) -> {
-            if (setupRows.stream()
-                    .anyMatch(
-                            row -> measurements.contains(row.path("measurement").asText()))) {
-                List<String> line = new ArrayList<>(key);
-                line.addAll(cells.apply(new SetupRows(setupRows)));
-                table.row(line.toArray());
-            }
-        });
-        System.out.print(table.text());
+        List<SetupRows> measured = bySetup.values().stream()
+                .map(SetupRows::new)
+                .filter(setup -> measurements.stream().anyMatch(name -> setup.runs(name) > 0))
+                .toList();
+        System.out.print(columns.table(measured).text());
+    }
+
+    /** The columns that identify a setup. */
+    private static Columns<SetupRows> columns() {
+        return new Columns<SetupRows>()
+                .add("peer", setup -> setup.text("peer"))
+                .add("setup", setup -> setupTitle(setup.rows().get(0)))
+                .add("durability", setup -> setup.text("durability"));
+    }
+
+    /** The rate or window in a measurement's name. */
+    private static int size(String measurement) {
+        return Integer.parseInt(measurement.substring(measurement.indexOf('-') + 1));
     }
 
     /** Runs with an explicit warm-up get their own row, because they are not comparable with the others. */
@@ -229,13 +199,7 @@ public final class Summary {
                 .map(row -> row.path("measurement").asText())
                 .filter(name -> name.startsWith(prefix))
                 .distinct()
-                .sorted(Comparator.comparingInt(name -> Integer.parseInt(name.substring(prefix.length()))))
-                .toList();
-    }
-
-    private static List<String> columns(List<String> names, String prefix, String newPrefix, List<String> suffixes) {
-        return names.stream()
-                .flatMap(name -> suffixes.stream().map(suffix -> newPrefix + name.substring(prefix.length()) + suffix))
+                .sorted(Comparator.comparingInt(Summary::size))
                 .toList();
     }
 
@@ -263,19 +227,22 @@ public final class Summary {
             return values.length == 0 ? "-" : figure(function.applyAsDouble(values));
         }
 
-        private static double medianOf(double[] ascending) {
-            int middle = ascending.length / 2;
-            return ascending.length % 2 == 1 ? ascending[middle] : (ascending[middle - 1] + ascending[middle]) / 2;
+        /** A field that all these rows share. */
+        String text(String field) {
+            return rows.get(0).path(field).asText();
+        }
+
+        double sum(String field) {
+            return Arrays.stream(values("", field)).sum();
         }
 
         /** The median, or NaN if the field was not measured. */
         double value(String measurement, String field) {
-            double[] values = values(measurement, field);
-            return values.length == 0 ? Double.NaN : medianOf(values);
+            return Numbers.median(values(measurement, field));
         }
 
         String median(String measurement, String field) {
-            return cell(measurement, field, SetupRows::medianOf);
+            return cell(measurement, field, Numbers::median);
         }
 
         String pair(String measurement, String first, String second) {
@@ -290,15 +257,18 @@ public final class Summary {
             return cell(measurement, field, values -> values[values.length - 1]);
         }
 
-        String runs(String measurement) {
-            return Long.toString(rows.stream()
+        long runs(String measurement) {
+            return rows.stream()
                     .filter(row -> measurement.equals(row.path("measurement").asText()))
-                    .count());
+                    .count();
         }
 
         /** The range of the runs, relative to their median. */
         String spread(String measurement, String field) {
-            return cell(measurement, field, values -> 100 * (values[values.length - 1] - values[0]) / medianOf(values))
+            return cell(
+                            measurement,
+                            field,
+                            values -> 100 * (values[values.length - 1] - values[0]) / Numbers.median(values))
                     + "%";
         }
 
@@ -307,13 +277,12 @@ public final class Summary {
             if (reached.length == 0) {
                 return "-";
             }
-            double rate = Double.parseDouble(measurement.substring("open-".length()));
             String latency = Stream.of("p50Micros", "p99Micros", "p999Micros")
                     .map(field -> median(measurement, field))
                     .collect(Collectors.joining(" / "));
-            return medianOf(reached) >= PeerBench.SUSTAINED * rate
+            return Numbers.median(reached) >= PeerBench.SUSTAINED * size(measurement)
                     ? latency
-                    : "not sustained (" + figure(medianOf(reached)) + "/s)";
+                    : "not sustained (" + figure(Numbers.median(reached)) + "/s)";
         }
 
         String verdicts() {

@@ -37,19 +37,10 @@ final class DsfmClient implements ClusterClient {
     private final boolean isProvisional;
     private final LongAdder revoked = new LongAdder();
 
-    private DsfmClient(List<HostPort> addresses, GroupClient client, boolean isProvisional) {
-        this.addresses = addresses;
-        this.client = client;
-        this.isProvisional = isProvisional;
-    }
-
-    static DsfmClient open(Cluster cluster) {
-        List<HostPort> addresses =
-                cluster.nodes().stream().map(DsfmSystem::clientAddress).toList();
-        return new DsfmClient(
-                addresses,
-                GroupClient.connect(new ClientOptions(addresses, DsfmSystem.GROUP, CLIENT_ID, WINDOW, DEADLINE)),
-                DsfmSystem.release(cluster) == NodeConfig.Release.LOCAL);
+    DsfmClient(Cluster cluster) {
+        addresses = cluster.nodes().stream().map(DsfmSystem::clientAddress).toList();
+        client = GroupClient.connect(new ClientOptions(addresses, DsfmSystem.GROUP, CLIENT_ID, WINDOW, DEADLINE));
+        isProvisional = DsfmSystem.release(cluster) == NodeConfig.Release.LOCAL;
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
 
 /**
  * The {@link CountingStateMachine} as a DSFM application, for setups with a large state or with work per request.
@@ -29,7 +30,23 @@ public abstract sealed class TableProvider implements StateMachineProvider {
     static final String FROZEN = "frozen";
     static final String SCANNING = "scanning";
 
-    private TableProvider() {}
+    private final String variant;
+    private final Supplier<StateMachine> factory;
+
+    private TableProvider(String variant, Supplier<StateMachine> factory) {
+        this.variant = variant;
+        this.factory = factory;
+    }
+
+    @Override
+    public final String variant() {
+        return variant;
+    }
+
+    @Override
+    public final StateMachine create() {
+        return factory.get();
+    }
 
     @Override
     public final String application() {
@@ -49,53 +66,29 @@ public abstract sealed class TableProvider implements StateMachineProvider {
     /** Implements only {@link StateMachine}, without any optional capability. */
     public static final class Plain extends TableProvider {
         /** For {@link java.util.ServiceLoader}. */
-        public Plain() {}
-
-        @Override
-        public String variant() {
-            return PLAIN;
-        }
-
-        @Override
-        public StateMachine create() {
-            return new Machine();
+        public Plain() {
+            super(PLAIN, Machine::new);
         }
     }
 
     /** Also implements {@link Freezable}. */
     public static final class Frozen extends TableProvider {
         /** For {@link java.util.ServiceLoader}. */
-        public Frozen() {}
-
-        @Override
-        public String variant() {
-            return FROZEN;
-        }
-
-        @Override
-        public StateMachine create() {
-            return new FreezableMachine();
+        public Frozen() {
+            super(FROZEN, FreezableMachine::new);
         }
     }
 
     /** Has a digest that reads the whole state. */
     public static final class Scanning extends TableProvider {
         /** For {@link java.util.ServiceLoader}. */
-        public Scanning() {}
-
-        @Override
-        public String variant() {
-            return SCANNING;
-        }
-
-        @Override
-        public StateMachine create() {
-            return new Machine() {
+        public Scanning() {
+            super(SCANNING, () -> new Machine() {
                 @Override
                 public long digest() {
                     return Digest64.append(super.digest(), counter.scan());
                 }
-            };
+            });
         }
     }
 
