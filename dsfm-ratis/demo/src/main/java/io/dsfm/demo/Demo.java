@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run of the demo: starts the nodes, submits the flow while injecting faults, and verifies the results.
@@ -82,10 +83,11 @@ final class Demo {
     }
 
     DemoReport run() throws IOException, InterruptedException, CommandException {
-        return run((cluster, report) -> {});
+        return run(null);
     }
 
-    DemoReport run(ReportListener listener) throws IOException, InterruptedException, CommandException {
+    /** Runs the demo. With a listener, the group stays up after the report until the listener returns. */
+    DemoReport run(@Nullable ReportListener listener) throws IOException, InterruptedException, CommandException {
         progress.update(
                 "starting and warming up " + Numbers.count(options.variants().size(), "node"));
         ClusterOptions clusterOptions = ClusterOptions.of(
@@ -109,17 +111,19 @@ final class Demo {
             clients.killable()
                     .ifPresent(process ->
                             progress.event("client " + FIRST_CLIENT_ID + " runs in process " + process.pid()));
-            DemoReport report = run(cluster, clients, monitor);
+            DemoReport report = run(cluster, clients, monitor, listener != null);
             monitor.close();
-            listener.onReport(cluster, report);
+            if (listener != null) {
+                listener.onReport(cluster, report);
+            }
             return report;
         }
     }
 
-    private DemoReport run(LocalCluster cluster, Clients clients, Monitor monitor)
+    private DemoReport run(LocalCluster cluster, Clients clients, Monitor monitor, boolean staysUp)
             throws IOException, InterruptedException {
         try (FaultInjector faults = new FaultInjector(
-                        cluster, flow.schedule(options.kills()), options.fault(), scenario.staysUp(), progress::event);
+                        cluster, flow.schedule(options.kills()), options.fault(), staysUp, progress::event);
                 scenario) {
             scenario.start(cluster, progress::event);
             OrderLoad load = submit(cluster, clients, monitor, faults);

@@ -333,14 +333,13 @@ final class DemoCommand implements Callable<Integer> {
     private ExitCode run(DemoContext context, DemoFlow orderFlow, WorkDirectory work)
             throws IOException, InterruptedException, CommandException {
         try {
+            Demo.ReportListener staying = (cluster, finished) -> {
+                publish(finished);
+                stayUp(cluster, context.progress());
+            };
             DemoReport result = drill != null
                     ? drill.run(context)
-                    : new Demo(context, orderFlow, new DefaultRun(stay)).run((cluster, finished) -> {
-                        if (stay) {
-                            publish(finished);
-                            stayUp(cluster, context.progress());
-                        }
-                    });
+                    : new Demo(context, orderFlow, new Scenario()).run(stay ? staying : null);
             if (result.passed() && context.options().ratisKills() > 0) {
                 result = result.with(context.measurePlainFailovers(), List.of(), List.of());
             }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Customizes a demo run: how the nodes are configured, what is done to them under load, and what must be true afterwards.
- * This base class leaves the nodes alone. The {@link DefaultRun} and each drill are subclasses.
+ * This base class leaves the nodes alone, and serves a demo without a drill. Each drill is a subclass.
  *
  * <p>Threading: {@link #script} runs on a background thread; the submitting thread calls all other hooks.
  */
@@ -69,11 +69,6 @@ class Scenario implements Gate, AutoCloseable {
     /** Whether the report shows which variant's outputs came first. */
     boolean reportsWins() {
         return true;
-    }
-
-    /** Whether the group keeps running after the report. */
-    boolean staysUp() {
-        return false;
     }
 
     /** Acts on the nodes while the load runs. An exception from the cluster or a client fails the run. */

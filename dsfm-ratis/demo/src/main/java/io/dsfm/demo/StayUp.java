@@ -25,27 +25,16 @@ import java.util.stream.Collectors;
  * watch the live page. Nodes that exit are restarted.
  *
  * <p>Threading: one thread calls {@link #run}; restarts run on a background thread.
+ *
+ * @param rate orders per second, capped at {@link #MAX_RATE} so that the machine stays usable
  */
-final class StayUp {
+record StayUp(LocalCluster cluster, double rate, long seed, Consumer<String> events) {
 
     private static final double MAX_RATE = 500;
     private static final int MAX_IN_FLIGHT = 100;
     private static final long RESTART_SECONDS = 10;
     /** Effectively endless. */
     private static final long ORDERS = 1_000_000_000L;
-
-    private final LocalCluster cluster;
-    private final double rate;
-    private final long seed;
-    private final Consumer<String> events;
-
-    /** The rate is capped at {@link #MAX_RATE} orders per second, so that the machine stays usable. */
-    StayUp(LocalCluster cluster, double rate, long seed, Consumer<String> events) {
-        this.cluster = cluster;
-        this.rate = rate == 0 ? MAX_RATE : Math.min(rate, MAX_RATE);
-        this.seed = seed;
-        this.events = events;
-    }
 
     /** Runs until the thread is interrupted. */
     void run() throws InterruptedException {
@@ -68,7 +57,8 @@ final class StayUp {
     }
 
     private void submit(GroupClient client, OrderFlow flow) throws InterruptedException {
-        Pace pace = Pace.staggered(rate, new Random(seed), System.nanoTime());
+        Pace pace =
+                Pace.staggered(rate == 0 ? MAX_RATE : Math.min(rate, MAX_RATE), new Random(seed), System.nanoTime());
         Throttle throttle = new Throttle(pace, MAX_IN_FLIGHT, LoadClock.SYSTEM);
         while (true) {
             if (throttle.acquire(Duration.ofSeconds(1)) != Throttle.TIMED_OUT) {

@@ -41,8 +41,6 @@ record Plan(
     /** The batching limits to try, as in {@link EntryBounds}. An empty list selects the node's default. */
     record Entries(List<Integer> inFlight, List<Integer> inputs, List<Integer> sizes) {
 
-        static final Entries USUAL = new Entries(List.of(), List.of(), List.of());
-
         private void requireOnce() {
             Plan.requireOnce("entries-in-flight", inFlight);
             Plan.requireOnce("entry-inputs", inputs);

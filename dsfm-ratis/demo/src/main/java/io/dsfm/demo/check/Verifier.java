@@ -2,8 +2,11 @@ package io.dsfm.demo.check;
 
 import io.dsfm.demo.check.Findings.Kind;
 import io.dsfm.demo.check.ResultCodec.Header;
+import io.dsfm.demo.check.ResultCodec.OutputBytes;
+import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HexFormat;
@@ -23,7 +26,10 @@ import java.util.PrimitiveIterator;
 public final class Verifier {
 
     private final List<Journal> journals;
-    private final Model model;
+    /** A fresh engine outside the group, which computes the expected outputs. */
+    private final StateMachine model;
+
+    private final OutputBytes outputs = new OutputBytes();
     private final Findings findings = new Findings();
 
     /** For each journal, which request numbers have a result. */
@@ -34,9 +40,11 @@ public final class Verifier {
 
     private Header previous = new Header(0, 0, 0, 0);
 
+    private record Context(long index, long sequence, long timestampNanos, long clientId) implements InputContext {}
+
     private Verifier(List<Journal> journals, StateMachine fresh) {
         this.journals = journals;
-        this.model = new Model(fresh);
+        this.model = fresh;
         this.answered = new BitSet[journals.size()];
         Arrays.setAll(answered, i -> new BitSet(journals.get(i).submitted() + 1));
         this.highestRequest = new long[journals.size()];
@@ -136,7 +144,11 @@ public final class Verifier {
     }
 
     private void replay(Journal journal, Header header, byte[] result, String name) throws IOException {
-        byte[] expected = model.execute(journal.clientId(), header, journal.input(header.requestNumber()));
+        model.execute(
+                new Context(header.index(), header.sequence(), header.timestampNanos(), journal.clientId()),
+                ByteBuffer.wrap(journal.input(header.requestNumber())).asReadOnlyBuffer(),
+                outputs);
+        byte[] expected = outputs.take();
         byte[] found = ResultCodec.outputs(result);
         if (!Arrays.equals(expected, found)) {
             findings.add(

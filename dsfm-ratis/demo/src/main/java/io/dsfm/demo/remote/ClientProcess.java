@@ -9,7 +9,9 @@ import io.dsfm.demo.remote.Frame.Kind;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.process.SupervisedProcess;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -164,8 +166,7 @@ public final class ClientProcess implements OrderEntry {
         Incarnation(SupervisedProcess process) {
             this.process = process;
             out = new FramePublisher(process.stdin(), "demo-client-out");
-            reader = new Thread(this::read, "demo-client-in");
-            reader.setDaemon(true);
+            reader = Daemons.named("demo-client-in").newThread(this::read);
             reader.start();
         }
 
@@ -198,9 +199,9 @@ public final class ClientProcess implements OrderEntry {
         }
 
         private void read() {
-            FrameAdapter in = new FrameAdapter(process.stdout());
+            InputStream in = process.stdout();
             try {
-                for (Frame frame = in.next(); frame != null; frame = in.next()) {
+                for (Frame frame = Frame.read(in); frame != null; frame = Frame.read(in)) {
                     onFrame(frame);
                 }
                 onEnd(null);

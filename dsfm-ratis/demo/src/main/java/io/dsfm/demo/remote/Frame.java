@@ -1,7 +1,10 @@
 package io.dsfm.demo.remote;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One message on the pipe to or from a client process. The encoding is a four-byte length, followed by the kind's code,
@@ -55,20 +58,29 @@ record Frame(Kind kind, long number, byte[] payload) {
                 .array();
     }
 
-    /** Decodes the bytes that follow the length. */
-    static Frame decode(byte[] rest) {
-        ByteBuffer in = ByteBuffer.wrap(rest);
-        Kind kind = kind(in.get());
-        return new Frame(kind, in.getLong(), Arrays.copyOfRange(rest, HEADER_BYTES, rest.length));
-    }
-
-    /** Validates a length, to detect stray output on the pipe. */
-    static int requireLength(int length) {
+    /**
+     * Blocks for the next frame, and returns null at the end of the stream. A truncated last frame is discarded,
+     * because its writer was killed.
+     *
+     * @throws IllegalArgumentException on stray output in the pipe, after which the stream is unusable
+     */
+    static @Nullable Frame read(InputStream pipe) throws IOException {
+        byte[] prefix = pipe.readNBytes(LENGTH_BYTES);
+        if (prefix.length < LENGTH_BYTES) {
+            return null;
+        }
+        int length = ByteBuffer.wrap(prefix).getInt();
         if (length < HEADER_BYTES || length > MAX_BYTES) {
             throw new IllegalArgumentException(
                     "not a frame: length=" + length + ", accepted: " + HEADER_BYTES + " to " + MAX_BYTES);
         }
-        return length;
+        byte[] rest = pipe.readNBytes(length);
+        if (rest.length < length) {
+            return null;
+        }
+        ByteBuffer in = ByteBuffer.wrap(rest);
+        Kind kind = kind(in.get());
+        return new Frame(kind, in.getLong(), Arrays.copyOfRange(rest, HEADER_BYTES, rest.length));
     }
 
     private static Kind kind(byte code) {

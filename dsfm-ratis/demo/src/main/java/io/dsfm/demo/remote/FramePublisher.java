@@ -1,5 +1,6 @@
 package io.dsfm.demo.remote;
 
+import io.dsfm.ratis.thread.Daemons;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -19,7 +20,6 @@ final class FramePublisher implements AutoCloseable {
     private static final int INITIAL_BYTES = 1 << 16;
 
     private final OutputStream out;
-    private final Thread writer;
 
     /** Guarded by this. */
     private ByteArrayOutputStream pending = new ByteArrayOutputStream(INITIAL_BYTES);
@@ -28,9 +28,7 @@ final class FramePublisher implements AutoCloseable {
 
     FramePublisher(OutputStream out, String thread) {
         this.out = out;
-        writer = new Thread(this::write, thread);
-        writer.setDaemon(true);
-        writer.start();
+        Daemons.start(thread, this::write);
     }
 
     synchronized void publish(Frame frame) {

@@ -12,7 +12,6 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.EOFException;
 import java.io.FileDescriptor;
-import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,12 +39,12 @@ final class TetheredClient implements OrderEntry.Receiver {
 
     private static final int FAILED = 1;
 
-    private final FrameAdapter in;
+    private final InputStream in;
     private final FramePublisher out;
     private final OrderEntry entry;
 
     private TetheredClient(ClientOptions options, InputStream in, OutputStream out) {
-        this.in = new FrameAdapter(in);
+        this.in = in;
         this.out = new FramePublisher(out, "frames");
         this.entry = new GroupEntry(options, this);
     }
@@ -76,10 +75,7 @@ final class TetheredClient implements OrderEntry.Receiver {
         System.setOut(System.err); // standard output is reserved for frames
         int status = FAILED;
         try {
-            new TetheredClient(
-                            options(Arrays.asList(arguments)),
-                            new FileInputStream(FileDescriptor.in),
-                            new FileOutputStream(FileDescriptor.out))
+            new TetheredClient(options(Arrays.asList(arguments)), System.in, new FileOutputStream(FileDescriptor.out))
                     .run();
             status = ORPHANED;
         } catch (IOException | RuntimeException e) {
@@ -91,7 +87,7 @@ final class TetheredClient implements OrderEntry.Receiver {
 
     /** Returns when standard input closes. */
     private void run() throws IOException {
-        for (Frame frame = in.next(); frame != null; frame = in.next()) {
+        for (Frame frame = Frame.read(in); frame != null; frame = Frame.read(in)) {
             switch (frame.kind()) {
                 case RESUME -> resume(frame);
                 case SUBMIT -> entry.submit(frame.number(), frame.payload());
@@ -105,7 +101,7 @@ final class TetheredClient implements OrderEntry.Receiver {
         int count = ByteBuffer.wrap(frame.payload()).getInt();
         List<Input> inputs = new ArrayList<>(count);
         while (inputs.size() < count) {
-            Frame input = in.next();
+            Frame input = Frame.read(in);
             if (input == null) {
                 throw new EOFException("standard input closed before all outstanding inputs were received");
             }

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 
 final class PlanTest {
 
+    private static final Plan.Entries DEFAULT_ENTRIES = new Plan.Entries(List.of(), List.of(), List.of());
+
     private static final Schedule SCHEDULE =
             new Schedule(1, Duration.ofSeconds(1), Duration.ZERO, 16, List.of(), false, 0);
 
@@ -70,7 +72,7 @@ final class PlanTest {
                 List.of(1, 2),
                 List.of(3),
                 null,
-                Plan.Entries.USUAL,
+                DEFAULT_ENTRIES,
                 List.of("local", "covered"),
                 List.of("synced"),
                 baselines);
@@ -80,7 +82,7 @@ final class PlanTest {
 
     @Test
     void doesAllOfItWithEachDurability() {
-        assertThat(plan(Plan.Entries.USUAL, "synced", "relaxed").runs(SCHEDULE))
+        assertThat(plan(DEFAULT_ENTRIES, "synced", "relaxed").runs(SCHEDULE))
                 .extracting(BenchOptions::durability)
                 .containsExactly(Durability.SYNCED, Durability.RELAXED);
     }
@@ -122,9 +124,9 @@ final class PlanTest {
         assertRefused(
                 plan(new Plan.Entries(List.of(2, 2), List.of(), List.of()), "synced"),
                 "entries-in-flight=[2, 2], accepted: each value once");
-        assertRefused(plan(Plan.Entries.USUAL, "async"), "durability=async, accepted: synced or relaxed");
+        assertRefused(plan(DEFAULT_ENTRIES, "async"), "durability=async, accepted: synced or relaxed");
         assertRefused(
-                plan(Plan.Entries.USUAL, "relaxed", "relaxed"),
+                plan(DEFAULT_ENTRIES, "relaxed", "relaxed"),
                 "durability=[relaxed, relaxed], accepted: each value once");
     }
 
@@ -166,7 +168,7 @@ final class PlanTest {
                 clients,
                 nodes,
                 variants,
-                Plan.Entries.USUAL,
+                DEFAULT_ENTRIES,
                 List.of("committed"),
                 List.of("synced"),
                 List.of(Baseline.DEFAULT));

@@ -7,6 +7,7 @@ import io.dsfm.demo.remote.Frame.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -28,42 +29,42 @@ class FrameTest {
 
     @Test
     void areReadAsTheyWereWritten() throws IOException {
-        FrameAdapter in = new FrameAdapter(new ByteArrayInputStream(bytes(FRAMES)));
+        InputStream in = new ByteArrayInputStream(bytes(FRAMES));
 
         for (Frame frame : FRAMES) {
-            assertThat(in.next()).usingRecursiveComparison().isEqualTo(frame);
+            assertThat(Frame.read(in)).usingRecursiveComparison().isEqualTo(frame);
         }
-        assertThat(in.next()).isNull();
+        assertThat(Frame.read(in)).isNull();
     }
 
     @Test
     void thoseBeforeACutAreReadAndTheOneThatIsCutIsNot() throws IOException {
         byte[] all = bytes(FRAMES);
         for (int length = 0; length <= all.length; length++) {
-            FrameAdapter in = new FrameAdapter(new ByteArrayInputStream(Arrays.copyOf(all, length)));
+            InputStream in = new ByteArrayInputStream(Arrays.copyOf(all, length));
             int end = 0;
             for (Frame frame : FRAMES) {
                 end += frame.encode().length;
                 if (end <= length) {
-                    assertThat(in.next()).as("cut at %d", length).isNotNull();
+                    assertThat(Frame.read(in)).as("cut at %d", length).isNotNull();
                 }
             }
-            assertThat(in.next()).as("cut at %d", length).isNull();
+            assertThat(Frame.read(in)).as("cut at %d", length).isNull();
         }
     }
 
     @Test
     void whatElseIsPrintedAmongThemIsRefused() {
         byte[] words = "OpenJDK 64-Bit Server VM warning: ...".getBytes(StandardCharsets.UTF_8);
-        FrameAdapter in = new FrameAdapter(new ByteArrayInputStream(words));
+        InputStream in = new ByteArrayInputStream(words);
         byte[] unknownKind = new Frame(Kind.RESUMED, 0).encode();
         unknownKind[Frame.LENGTH_BYTES] = 99;
-        FrameAdapter other = new FrameAdapter(new ByteArrayInputStream(unknownKind));
+        InputStream other = new ByteArrayInputStream(unknownKind);
 
-        assertThatThrownBy(in::next)
+        assertThatThrownBy(() -> Frame.read(in))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("not a frame");
-        assertThatThrownBy(other::next)
+        assertThatThrownBy(() -> Frame.read(other))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("kind=99");
     }
@@ -71,13 +72,13 @@ class FrameTest {
     @Test
     void comeInTheOrderInWhichTheyWerePublishedThroughAPipeThatIsSmallerThanThey() throws IOException {
         PipedOutputStream out = new PipedOutputStream();
-        FrameAdapter in = new FrameAdapter(new PipedInputStream(out, 100));
+        InputStream in = new PipedInputStream(out, 100);
         try (FramePublisher publisher = new FramePublisher(out, "test")) {
             for (int i = 0; i < 1_000; i++) {
                 publisher.publish(new Frame(Kind.SUBMIT, i, new byte[i]));
             }
             for (int i = 0; i < 1_000; i++) {
-                assertThat(in.next()).usingRecursiveComparison().isEqualTo(new Frame(Kind.SUBMIT, i, new byte[i]));
+                assertThat(Frame.read(in)).usingRecursiveComparison().isEqualTo(new Frame(Kind.SUBMIT, i, new byte[i]));
             }
         }
     }

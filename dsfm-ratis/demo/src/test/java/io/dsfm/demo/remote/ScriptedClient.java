@@ -5,6 +5,7 @@ import io.dsfm.demo.remote.Frame.Kind;
 import io.dsfm.ratis.client.Result;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ final class ScriptedClient {
         int answers = Integer.parseInt(arguments[0]);
         boolean ends = Boolean.parseBoolean(arguments[1]);
         Path directory = Path.of(arguments[2]);
-        FrameAdapter in = new FrameAdapter(System.in);
+        InputStream in = System.in;
         OutputStream out = System.out;
 
         Frame resume = next(in);
@@ -49,7 +50,7 @@ final class ScriptedClient {
         out.write(told.toByteArray());
         out.flush();
         Files.writeString(directory.resolve("told"), "");
-        while (!ends && in.next() != null) {
+        while (!ends && Frame.read(in) != null) {
             // waits for the end
         }
     }
@@ -62,8 +63,8 @@ final class ScriptedClient {
         return new Frame(Kind.SETTLED, number, ResultCodec.encode(result(number))).encode();
     }
 
-    private static Frame next(FrameAdapter in) throws IOException {
-        Frame frame = in.next();
+    private static Frame next(InputStream in) throws IOException {
+        Frame frame = Frame.read(in);
         if (frame == null) {
             throw new IllegalStateException("standard input ended");
         }
