@@ -10,17 +10,12 @@ import java.util.Set;
  * Checks {@code g-counter} and {@code pn-counter}. A read must lie within the bounds set by completed and concurrent
  * additions. A final read must equal the sum of all successful additions and some subset of the indeterminate ones.
  * Reads of a grow-only counter must never decrease.
+ *
+ * @param isGrowing true for {@code g-counter}
  */
-final class CounterChecker implements Checker {
+record CounterChecker(boolean isGrowing) implements Checker {
 
     private static final int MAX_SUMS = 1_000_000;
-
-    private final boolean isGrowing;
-
-    /** {@code isGrowing} is true for {@code g-counter}. */
-    CounterChecker(boolean isGrowing) {
-        this.isGrowing = isGrowing;
-    }
 
     @Override
     public Verdict check(List<HistoryEvent> history) {

@@ -13,15 +13,10 @@ import java.util.Map;
  * effect atomically between its invocation and its completion.
  *
  * <p>Source: Wing, Gong: Testing and Verifying Concurrent Objects, 1993; Lowe: Testing for Linearizability, 2017.
+ *
+ * @param maxStates the verdict is unknown if a key needs more states
  */
-final class RegisterChecker implements Checker {
-
-    private final int maxStates;
-
-    /** The verdict is unknown if a key needs more than {@code maxStates} states. */
-    RegisterChecker(int maxStates) {
-        this.maxStates = maxStates;
-    }
+record RegisterChecker(int maxStates) implements Checker {
 
     @Override
     public Verdict check(List<HistoryEvent> history) {

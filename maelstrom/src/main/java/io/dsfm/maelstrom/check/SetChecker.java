@@ -11,15 +11,10 @@ import java.util.Set;
  * Checks a grow-only set ({@code g-set}, {@code broadcast}). A read must contain every element that was added or
  * observed before the read was invoked, and no element whose addition failed or had not yet begun. The history must
  * contain final reads.
+ *
+ * @param adds the function that adds an element: {@code add} or {@code broadcast}
  */
-final class SetChecker implements Checker {
-
-    private final String adds;
-
-    /** {@code adds} is the function that adds an element: {@code add} or {@code broadcast}. */
-    SetChecker(String adds) {
-        this.adds = adds;
-    }
+record SetChecker(String adds) implements Checker {
 
     @Override
     public Verdict check(List<HistoryEvent> history) {

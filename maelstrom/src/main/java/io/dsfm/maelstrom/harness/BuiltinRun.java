@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -214,9 +213,15 @@ public final class BuiltinRun {
         CountDownLatch end = new CountDownLatch(1);
         List<Future<@Nullable Void>> running = new ArrayList<>();
         for (Worker worker : workers) {
-            running.add(threads.submit(task(() -> worker.work(pace, end))));
+            running.add(threads.submit(() -> {
+                worker.work(pace, end);
+                return null;
+            }));
         }
-        Future<@Nullable Void> nemesisTask = threads.submit(task(nemesis::run));
+        Future<@Nullable Void> nemesisTask = threads.submit(() -> {
+            nemesis.run();
+            return null;
+        });
         long deadline = System.nanoTime() + options.timeLimit().toNanos();
         while (System.nanoTime() - deadline < 0 && network.error() == null && !hasFailed(nemesisTask)) {
             TimeUnit.MILLISECONDS.sleep(WATCH_MILLIS);
@@ -254,18 +259,6 @@ public final class BuiltinRun {
                 problems.add(problem);
             }
         }
-    }
-
-    @FunctionalInterface
-    private interface Task {
-        void run() throws IOException, InterruptedException;
-    }
-
-    private static Callable<@Nullable Void> task(Task task) {
-        return () -> {
-            task.run();
-            return null;
-        };
     }
 
     private <T extends @Nullable Object> @Nullable T await(Future<T> future, String who) throws InterruptedException {

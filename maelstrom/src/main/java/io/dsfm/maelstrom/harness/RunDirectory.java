@@ -1,7 +1,6 @@
 package io.dsfm.maelstrom.harness;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dsfm.maelstrom.harness.net.NetworkCounts;
 import io.dsfm.maelstrom.protocol.Message;
 import io.dsfm.ratis.harness.report.ReportFiles;
 import java.io.IOException;
@@ -61,15 +60,7 @@ final class RunDirectory {
         node.put("killed", result.killed())
                 .put("longestOutageMillis", result.outage().length().toMillis())
                 .put("longestOutageAfter", result.outage().after());
-        NetworkCounts counts = result.messages();
-        node.putObject("messages")
-                .put("delivered", counts.delivered())
-                .put("lost", counts.lost())
-                .put("repeated", counts.repeated())
-                .put("cut", counts.cut())
-                .put("undeliverable", counts.undeliverable())
-                .put("overflowed", counts.overflowed())
-                .put("late", counts.late());
+        node.set("messages", Message.JSON.valueToTree(result.messages()));
         write(result.directory().resolve("result.json"), node);
         if (result.isExpected() && !result.outage().isTooLong()) {
             delete(result.directory().resolve("data"));

@@ -2,6 +2,8 @@ package io.dsfm.maelstrom.node;
 
 import io.dsfm.maelstrom.protocol.Message;
 import io.dsfm.maelstrom.workload.store.StoreApplication;
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.HostPort;
@@ -18,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,14 +86,13 @@ final class GroupNode implements AutoCloseable {
         }
         others.forEach(other -> tunnels.open(other, new HostPort(other, CLIENT_PORT)));
         AtomicLong clientIds = new AtomicLong((run * all.size() + all.indexOf(self)) * CLIENTS_PER_MILLI);
-        session = new GroupSession(
-                all.stream().map(id -> member(id).clientAddress()).toList(),
-                GROUP,
-                transport,
-                clientIds::incrementAndGet,
-                MAX_DEADLINE,
-                options.layer());
-        apiPort = new ApiPortSession(session::connect);
+        List<HostPort> addresses =
+                all.stream().map(id -> member(id).clientAddress()).toList();
+        Supplier<GroupClient> clients = () -> GroupClient.connect(
+                new ClientOptions(addresses, GROUP, clientIds.incrementAndGet(), GroupSession.WINDOW, MAX_DEADLINE),
+                transport);
+        session = new GroupSession(clients, options.layer());
+        apiPort = new ApiPortSession(clients);
         RequestHandler.Group paths = switch (options.client()) {
             case "java" -> session;
             case "api-port" -> apiPort;

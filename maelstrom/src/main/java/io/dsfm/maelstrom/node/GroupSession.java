@@ -1,17 +1,13 @@
 package io.dsfm.maelstrom.node;
 
-import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.SessionLostException;
 import io.dsfm.ratis.client.Submission;
-import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.wire.LocalTransport;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,44 +22,19 @@ import org.slf4j.LoggerFactory;
 final class GroupSession implements RequestHandler.Group, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupSession.class);
-    private static final int WINDOW = 1_024;
+    static final int WINDOW = 1_024;
 
-    private final List<HostPort> addresses;
-    private final String group;
-    private final LocalTransport transport;
-    private final LongSupplier clientIds;
-    private final Duration maxDeadline;
+    private final Supplier<GroupClient> clients;
     private final Layer layer;
     private final AtomicInteger inFlight = new AtomicInteger();
     private GroupClient client;
     private boolean isClosed;
 
-    /**
-     * Connects to the group.
-     *
-     * @param clientIds supplies positive ids that no process has used before
-     * @param maxDeadline the longest deadline of any request
-     */
-    GroupSession(
-            List<HostPort> addresses,
-            String group,
-            LocalTransport transport,
-            LongSupplier clientIds,
-            Duration maxDeadline,
-            Layer layer) {
-        this.addresses = List.copyOf(addresses);
-        this.group = group;
-        this.transport = transport;
-        this.clientIds = clientIds;
-        this.maxDeadline = maxDeadline;
+    /** Opens a session. Each of the {@code clients} must have an unused id and a window of {@link #WINDOW}. */
+    GroupSession(Supplier<GroupClient> clients, Layer layer) {
+        this.clients = clients;
         this.layer = layer;
-        this.client = connect();
-    }
-
-    /** Opens a client with a new client id. */
-    GroupClient connect() {
-        return GroupClient.connect(
-                new ClientOptions(addresses, group, clientIds.getAsLong(), WINDOW, maxDeadline), transport);
+        this.client = clients.get();
     }
 
     /**
@@ -126,7 +97,7 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
             if (used != client || isClosed) {
                 return;
             }
-            client = connect();
+            client = clients.get();
         }
         LOG.info("session lost, opening a new one: {}", failure.getMessage());
         used.close();

@@ -18,23 +18,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Failure: malformed lines and exceptions from the receiver are logged, and reading continues.
  */
-final class ProtocolReader {
+record ProtocolReader(InputStream in, Consumer<Message> receiver) {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolReader.class);
     private static final int MAX_LOGGED_CHARS = 200;
 
-    private final BufferedReader in;
-    private final Consumer<Message> receiver;
-
-    ProtocolReader(InputStream in, Consumer<Message> receiver) {
-        this.in = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8), 1 << 16);
-        this.receiver = receiver;
-    }
-
     /** Reads until the end of input. */
     void run() {
+        BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8), 1 << 16);
         try {
-            for (String line = in.readLine(); line != null; line = in.readLine()) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (!line.isBlank()) {
                     onLine(line);
                 }

@@ -3,7 +3,6 @@ package io.dsfm.ratis.cluster;
 import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.NodeConfig;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,11 +124,7 @@ public final class Certificates {
     }
 
     private KeyStore open() throws IOException, GeneralSecurityException {
-        KeyStore opened = KeyStore.getInstance("PKCS12");
-        try (InputStream in = Files.newInputStream(store)) {
-            opened.load(in, PASSWORD.toCharArray());
-        }
-        return opened;
+        return KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
     }
 
     private void keytool(List<String> options) {

@@ -19,16 +19,10 @@ import java.util.function.Predicate;
  *
  * <p>Threading: any thread.
  */
-final class ClusterMembers {
+record ClusterMembers(LocalCluster cluster) {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long PAUSE_MILLIS = 50;
-
-    private final LocalCluster cluster;
-
-    ClusterMembers(LocalCluster cluster) {
-        this.cluster = cluster;
-    }
 
     void add(NodeProcess node) {
         MemberRequest request = request(MemberAction.ADD_MEMBER, node.id())

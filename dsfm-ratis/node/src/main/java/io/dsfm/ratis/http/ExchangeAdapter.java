@@ -298,15 +298,7 @@ final class ExchangeAdapter extends ChannelInboundHandlerAdapter {
     }
 
     /** This connection's subscription to a feed. */
-    private static final class Listener implements EventSink {
-
-        private final ChannelHandlerContext context;
-        private final EventFeed feed;
-
-        Listener(ChannelHandlerContext context, EventFeed feed) {
-            this.context = context;
-            this.feed = feed;
-        }
+    private record Listener(ChannelHandlerContext context, EventFeed feed) implements EventSink {
 
         @Override
         public void send(byte[] event) {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Injects network faults: silent and closed partitions, slow links and flapping links. */
-final class LinkFaults {
+record LinkFaults(Network network, NodeAdmin admin, WriteGate writes, Targets targets, FaultListener listener) {
 
     /** Keeps a round trip within the clients' timeout. */
     private static final int MAX_DELAY_MILLIS = 200;
@@ -25,29 +25,14 @@ final class LinkFaults {
     private static final int LEADER_POLLS = 30;
     private static final int POLL_MILLIS = 100;
 
-    private final Network network;
-    private final NodeAdmin admin;
-    private final WriteGate writes;
-    private final Targets targets;
-    private final FaultListener listener;
-    private final List<Partition.Shape> shapes;
-
-    LinkFaults(Network network, NodeAdmin admin, WriteGate writes, Targets targets, FaultListener listener) {
-        this.admin = admin;
-        this.writes = writes;
-        this.network = network;
-        this.targets = targets;
-        this.listener = listener;
-        this.shapes = Partition.shapes(targets.nodes());
-    }
-
     /** False for a single node, which has no links. */
     boolean arePossible() {
-        return !shapes.isEmpty();
+        return !Partition.shapes(targets.nodes()).isEmpty();
     }
 
     Healer partition(boolean isClosed) {
-        return cut(Partition.of(targets.oneOf(shapes), targets.nodes(), targets.random()), isClosed, "");
+        Partition.Shape shape = targets.oneOf(Partition.shapes(targets.nodes()));
+        return cut(Partition.of(shape, targets.nodes(), targets.random()), isClosed, "");
     }
 
     /**

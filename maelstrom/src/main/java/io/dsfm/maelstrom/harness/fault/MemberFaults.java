@@ -19,7 +19,14 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Failure: throws {@link IOException} if a step does not complete after the fault was healed.
  */
-final class MemberFaults {
+record MemberFaults(
+        NodeCluster cluster,
+        Network network,
+        NodeAdmin admin,
+        Targets targets,
+        Roster roster,
+        FaultListener listener,
+        int minVoters) {
 
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
     private static final long POLL_MILLIS = 100;
@@ -51,30 +58,6 @@ final class MemberFaults {
     @FunctionalInterface
     interface Interruption {
         void strike(String leader) throws IOException, InterruptedException;
-    }
-
-    private final NodeCluster cluster;
-    private final Network network;
-    private final NodeAdmin admin;
-    private final Targets targets;
-    private final Roster roster;
-    private final FaultListener listener;
-    private final int minVoters;
-
-    MemberFaults(
-            NodeCluster cluster,
-            Network network,
-            NodeAdmin admin,
-            Targets targets,
-            FaultListener listener,
-            int minVoters) {
-        this.cluster = cluster;
-        this.network = network;
-        this.admin = admin;
-        this.targets = targets;
-        this.roster = targets.roster();
-        this.listener = listener;
-        this.minVoters = minVoters;
     }
 
     boolean arePossible() {

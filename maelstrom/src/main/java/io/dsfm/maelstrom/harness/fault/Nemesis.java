@@ -66,7 +66,7 @@ public final class Nemesis {
         this.roster = new Roster(nodes);
         this.targets = new Targets(List.copyOf(nodes), roster, random);
         NodeAdmin admin = new NodeAdmin(network, nodes);
-        this.members = new MemberFaults(cluster, network, admin, targets, listener, minVoters);
+        this.members = new MemberFaults(cluster, network, admin, targets, roster, listener, minVoters);
         this.processes = new ProcessFaults(cluster, targets, listener);
         this.links = new LinkFaults(network, admin, writes, targets, listener);
         this.disks = new DiskFaults(cluster, targets, listener);

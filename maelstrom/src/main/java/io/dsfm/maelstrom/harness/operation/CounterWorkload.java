@@ -11,14 +11,6 @@ import java.util.Set;
 /** Generates {@code g-counter} (increments only) and {@code pn-counter} (increments and decrements). */
 record CounterWorkload(int smallestDelta, Random random) implements Workload {
 
-    static CounterWorkload growOnly(Random random) {
-        return new CounterWorkload(0, random);
-    }
-
-    static CounterWorkload positiveNegative(Random random) {
-        return new CounterWorkload(-5, random);
-    }
-
     @Override
     public Set<String> functions() {
         return Set.of("add", "read");

@@ -7,13 +7,7 @@ import java.util.Random;
 import java.util.Set;
 
 /** Generates {@code echo} requests. */
-final class EchoWorkload implements Workload {
-
-    private final Random random;
-
-    EchoWorkload(Random random) {
-        this.random = random;
-    }
+record EchoWorkload(Random random) implements Workload {
 
     @Override
     public Set<String> functions() {

@@ -29,20 +29,12 @@ final class TransactionWorkload implements Workload {
     private final Map<Integer, Integer> writes = new HashMap<>();
     private int nextKey;
 
-    private TransactionWorkload(String writeFunction, Random random) {
+    TransactionWorkload(String writeFunction, Random random) {
         this.writeFunction = writeFunction;
         this.random = random;
         for (int slot = 0; slot < ACTIVE_KEYS; slot++) {
             activeKeys[slot] = nextKey++;
         }
-    }
-
-    static TransactionWorkload listAppend(Random random) {
-        return new TransactionWorkload("append", random);
-    }
-
-    static TransactionWorkload registers(Random random) {
-        return new TransactionWorkload("w", random);
     }
 
     @Override

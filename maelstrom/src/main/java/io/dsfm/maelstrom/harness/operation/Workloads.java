@@ -33,11 +33,11 @@ public final class Workloads {
             case "unique-ids" -> new UniqueIdsWorkload();
             case "broadcast" -> SetWorkload.broadcast(random);
             case "g-set" -> SetWorkload.growOnlySet(random);
-            case "g-counter" -> CounterWorkload.growOnly(random);
-            case "pn-counter" -> CounterWorkload.positiveNegative(random);
+            case "g-counter" -> new CounterWorkload(0, random);
+            case "pn-counter" -> new CounterWorkload(-5, random);
             case "lin-kv" -> new RegisterWorkload(random, nodes, concurrency);
-            case "txn-list-append" -> TransactionWorkload.listAppend(random);
-            case "txn-rw-register" -> TransactionWorkload.registers(random);
+            case "txn-list-append" -> new TransactionWorkload("append", random);
+            case "txn-rw-register" -> new TransactionWorkload("w", random);
             case "kafka" -> new KafkaWorkload(random);
             default ->
                 throw new IllegalArgumentException(

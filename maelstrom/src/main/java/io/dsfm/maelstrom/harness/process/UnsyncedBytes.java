@@ -26,21 +26,14 @@ import java.util.stream.Stream;
  * system, so lost renames are not simulated.
  *
  * <p>A real power cut can produce every state that this class produces, and further ones.
+ *
+ * @param journal the agent's file, with one {@code inode position size} line per fsync
  */
-final class UnsyncedBytes {
+record UnsyncedBytes(Path directory, Path journal) {
 
     private static final int SECTOR = 512;
 
-    private final Path directory;
-    private final Path journal;
-
     private record Synced(long position, long size) {}
-
-    /** {@code journal} is the agent's file, with one {@code inode position size} line per fsync. */
-    UnsyncedBytes(Path directory, Path journal) {
-        this.directory = directory;
-        this.journal = journal;
-    }
 
     /** Drops all unsynced data, and describes the loss. The process must be dead. */
     String drop() throws IOException {

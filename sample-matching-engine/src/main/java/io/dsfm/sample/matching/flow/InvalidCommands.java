@@ -8,16 +8,10 @@ import io.dsfm.sample.matching.domain.Side;
 import java.util.Arrays;
 
 /** Generates commands that the engine must reject, covering typical client mistakes. */
-final class InvalidCommands {
+record InvalidCommands(SeededRandom random) {
 
     private static final int KINDS = 10;
     private static final long UNUSED_ID = Long.MAX_VALUE;
-
-    private final SeededRandom random;
-
-    InvalidCommands(SeededRandom random) {
-        this.random = random;
-    }
 
     /** Returns an invalid command. {@code symbol} must exist, and {@code liveId} is a resting order if there is any. */
     byte[] next(int symbol, long liveId) {

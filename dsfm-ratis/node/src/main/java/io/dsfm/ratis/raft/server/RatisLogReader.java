@@ -17,13 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: any thread; takes the log's read lock.
  */
-final class RatisLogReader implements LogReader {
-
-    private final RatisReplica log;
-
-    RatisLogReader(RatisReplica log) {
-        this.log = log;
-    }
+record RatisLogReader(RatisReplica log) implements LogReader {
 
     @Override
     public @Nullable InputBatch read(long index) throws IOException {
