@@ -347,6 +347,7 @@ final class ArchitectureTest {
             backup: backup.format join recovery results.store snapshot log upgrade.version
             coordination: snapshot.schedule election membership join recovery release instance results log lifecycle
             snapshot.schedule: snapshot.job membership release instance results snapshot log
+            tables: api release instance snapshot log
             snapshot.job: release instance results snapshot log
             input: release instance log
             election: membership join recovery release instance log lifecycle

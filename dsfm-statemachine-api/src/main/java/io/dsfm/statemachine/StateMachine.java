@@ -140,6 +140,11 @@ public interface StateMachine {
      */
     default void onActiveVersion(int version) {}
 
+    /** Internal: lets a node read the tables of a service. Any other state machine returns no bytes. */
+    default byte[] readTables(ByteBuffer request) {
+        return new byte[0];
+    }
+
     /**
      * Returns a canonical digest of the whole state. Equal states must have equal digests in every variant. States that
      * could ever produce different outputs must have different digests, with overwhelming probability.

@@ -1,9 +1,12 @@
 package io.dsfm.ratis.api;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.dsfm.ratis.api.method.TableJson;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.node.api.ApiPort;
 import io.dsfm.ratis.node.api.ApiPortProvider;
+import io.dsfm.ratis.node.api.TableFormat;
+import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonText;
 import io.dsfm.statemachine.TextFormat;
@@ -52,5 +55,10 @@ public final class GrpcApiPortProvider implements ApiPortProvider {
         return Schema.decode(schema).service().getMethods().stream()
                 .filter(method -> !Schema.isQuery(method))
                 .toList();
+    }
+
+    @Override
+    public TableFormat tableFormat(TablePage description) {
+        return new TableJson(description);
     }
 }

@@ -7,9 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.dsfm.ratis.api.Stub.Call;
+import io.dsfm.ratis.api.v1.CloseViewRequest;
+import io.dsfm.ratis.api.v1.ListTablesRequest;
+import io.dsfm.ratis.api.v1.ListTablesResponse;
 import io.dsfm.ratis.api.v1.Position;
 import io.dsfm.ratis.api.v1.QueryRequest;
 import io.dsfm.ratis.api.v1.QueryResponse;
+import io.dsfm.ratis.api.v1.ReadTableRequest;
+import io.dsfm.ratis.api.v1.ReadTableResponse;
 import io.dsfm.ratis.api.v1.Result;
 import io.dsfm.ratis.api.v1.SubmitRequest;
 import io.dsfm.ratis.api.v1.SubmitResponse;
@@ -51,6 +56,7 @@ final class GrpcGroupTest {
     private static final String OPEN = "fixture.Ledger/Open";
     private static final String TRANSFER = "fixture.Ledger/Transfer";
     private static final String GET = "fixture.Ledger/GetAccount";
+    private static final String READ = "dsfm.v1.Group/ReadTable";
     private static final String KEY = "idempotency-key";
 
     private final List<DsfmNode> nodes = new ArrayList<>();
@@ -124,6 +130,47 @@ final class GrpcGroupTest {
         assertThat(retry.next(OpenReply.parser())).isEqualTo(reply);
         assertThat(retry.sequence()).isEqualTo(first.sequence());
         assertThat(other.end()).isEqualTo("INVALID_ARGUMENT not-executed");
+    }
+
+    @Test
+    void aViewIgnoresLaterCallsOnEveryNodeAndTheStreamContinuesIt() throws Exception {
+        long from = open(9);
+        long to = open(0);
+        ListTablesResponse view = stubs.get(0)
+                .call(
+                        "dsfm.v1.Group/ListTables",
+                        ListTablesRequest.newBuilder().setOpenView(true).build())
+                .next(ListTablesResponse.parser());
+        long later = stubs.get(0).call(TRANSFER, transfer(from, to, 2)).sequence();
+        var read = ReadTableRequest.newBuilder().setTable("accounts").setView(view.getView());
+        read.getKeyBuilder().setNumberValue((double) from);
+
+        for (Stub stub : stubs) {
+            var page = stub.call(READ, read.build()).next(ReadTableResponse.parser());
+            assertThat(page.getRows(0).getRow().unpack(Account.class).getCents())
+                    .isEqualTo(9);
+            assertThat(page.getNextPageToken()).isEmpty();
+        }
+        assertThat(results(subscribe(1, SubscribeRequest.newBuilder().setAfter(view.getPosition())), 1)
+                        .get(0)
+                        .getSequence())
+                .isEqualTo(later);
+
+        read.getKeyBuilder().setNumberValue(0x1p53);
+        assertThat(stubs.get(0).call(READ, read.build()).end()).startsWith("INVALID_ARGUMENT");
+        var first = stubs.get(0).call(READ, read.clearKey().setLimit(1).build()).next(ReadTableResponse.parser());
+        var second = stubs.get(1)
+                .call(READ, read.setPageToken(first.getNextPageToken()).build())
+                .next(ReadTableResponse.parser());
+        assertThat(second.getRows(0).getKey().getNumberValue())
+                .isGreaterThan(first.getRows(0).getKey().getNumberValue());
+
+        stubs.get(2)
+                .call(
+                        "dsfm.v1.Group/CloseView",
+                        CloseViewRequest.newBuilder().setView(view.getView()).build())
+                .status();
+        assertThat(stubs.get(0).call(READ, read.build()).end()).startsWith("ABORTED");
     }
 
     @Test

@@ -84,6 +84,9 @@ final class TlsGroupApiTest {
                 assertThat(post(reader, node, OPEN)).isEqualTo(version + " 403 not-executed");
                 assertThat(post(reader, node, GET)).isEqualTo(version + " 404 executed");
                 assertThat(post(reader, node, "dsfm.v1.Group/Submit")).isEqualTo(version + " 403 not-executed");
+                for (String method : List.of("ListTables", "ReadTable", "CloseView")) {
+                    assertThat(post(reader, node, "dsfm.v1.Group/" + method)).isEqualTo(version + " 403 not-executed");
+                }
             }
         }
     }

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.client;
 
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.Transport;
 import java.time.Duration;
@@ -98,6 +100,11 @@ public interface GroupClient extends AutoCloseable {
 
     /** Like {@link #query(byte[])}, but times out after {@code deadline}. */
     CompletableFuture<byte[]> query(byte[] query, Duration deadline);
+
+    /** Internal: sends one request of a {@link TableView}. A null deadline means the default. */
+    default CompletableFuture<TablePage> readTables(TableRequest request, @Nullable Duration deadline) {
+        throw new UnsupportedOperationException("this client cannot read tables: " + getClass());
+    }
 
     /**
      * Closes the session and the connections. Unanswered requests fail with {@link IndeterminateException}, or with

@@ -1,11 +1,14 @@
 package io.dsfm.ratis.client;
 
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.ratis.proto.TableRequest;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A query and the future of its answer.
  *
- * <p>Threading: immutable apart from the future's state.
+ * <p>Threading: immutable apart from the future's state and {@link #page}.
  */
 final class PendingQuery extends CompletableFuture<byte[]> {
 
@@ -14,7 +17,18 @@ final class PendingQuery extends CompletableFuture<byte[]> {
     /** In {@link ClientClock} time. */
     final long deadlineNanos;
 
+    final @Nullable TableRequest tables;
+
+    /** The answer to {@link #tables}, which is set before the future completes. Null from an older node. */
+    @Nullable
+    TablePage page;
+
     PendingQuery(byte[] query, long deadlineNanos) {
+        this(query, null, deadlineNanos);
+    }
+
+    PendingQuery(byte[] query, @Nullable TableRequest tables, long deadlineNanos) {
+        this.tables = tables;
         this.query = query;
         this.deadlineNanos = deadlineNanos;
     }

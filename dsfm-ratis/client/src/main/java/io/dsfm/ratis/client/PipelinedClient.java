@@ -3,6 +3,8 @@ package io.dsfm.ratis.client;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -152,7 +154,22 @@ final class PipelinedClient implements GroupClient {
     @Override
     public CompletableFuture<byte[]> query(byte[] query, Duration deadline) {
         requireNonNull(query, "query");
-        PendingQuery question = new PendingQuery(query, ClientClock.after(deadline));
+        return ask(new PendingQuery(query, ClientClock.after(deadline)));
+    }
+
+    @Override
+    public CompletableFuture<TablePage> readTables(TableRequest request, @Nullable Duration deadline) {
+        long deadlineNanos = ClientClock.after(requireNonNullElse(deadline, options.deadline()));
+        PendingQuery question = ask(new PendingQuery(new byte[0], request, deadlineNanos));
+        return question.thenApply(answered -> {
+            if (question.page == null) {
+                throw new RefusedException("the leader's version of DSFM cannot read tables; upgrade it");
+            }
+            return question.page;
+        });
+    }
+
+    private PendingQuery ask(PendingQuery question) {
         if (!tryExecute(() -> agent.ask(question))) {
             question.completeExceptionally(closed());
         }

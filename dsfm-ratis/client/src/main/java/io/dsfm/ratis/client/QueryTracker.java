@@ -52,7 +52,8 @@ final class QueryTracker {
             long id = toSend.remove();
             PendingQuery pending = unanswered.get(id);
             if (pending != null) {
-                return Query.newBuilder()
+                Query.Builder query = Query.newBuilder();
+                return (pending.tables == null ? query : query.setTables(pending.tables))
                         .setCorrelationId(id)
                         .setQuery(UnsafeByteOperations.unsafeWrap(pending.query))
                         .build();
@@ -64,6 +65,7 @@ final class QueryTracker {
     void onAnswer(Answer answer) {
         PendingQuery pending = unanswered.remove(answer.getCorrelationId());
         if (pending != null) {
+            pending.page = answer.hasTables() ? answer.getTables() : null;
             pending.complete(answer.getAnswer().toByteArray());
         }
     }

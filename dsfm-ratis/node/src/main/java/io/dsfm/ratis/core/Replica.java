@@ -339,7 +339,12 @@ public final class Replica implements AutoCloseable {
      * @throws IOException if the snapshot is malformed or restores to a different digest; the replica is then unusable
      */
     public void restoreSnapshot(InputStream stream) throws IOException {
-        long expectedDigest = restore(new DataInputStream(stream));
+        DataInputStream in = new DataInputStream(stream);
+        long expectedDigest = restore(in);
+        slot.machine().restoreSnapshot(in);
+        if (in.read() >= 0) {
+            throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
+        }
         long restoredDigest = snapshotDigest();
         if (restoredDigest != expectedDigest) {
             throw new IOException("the restored state does not match the snapshot's digest: index=" + cursor.index()
@@ -348,7 +353,15 @@ public final class Replica implements AutoCloseable {
         }
     }
 
-    /** Returns the digest recorded in the snapshot. */
+    /** Reads a snapshot up to the state machine's part. Returns a closed replica, whose getters work. */
+    public static Replica withoutMachine(int version, InputStream snapshot, KeyStorage storage) throws IOException {
+        try (Replica replica = new Replica(new ClosedMachine(), version, Versions.NONE, 1 << 10, storage)) {
+            replica.restore(new DataInputStream(snapshot));
+            return replica;
+        }
+    }
+
+    /** Restores all but the state machine, and returns the digest recorded in the snapshot. */
     private long restore(DataInputStream in) throws IOException {
         SnapshotFormat format = SnapshotFormat.readFrom(in);
         undo.clear();
@@ -359,11 +372,6 @@ public final class Replica implements AutoCloseable {
         sessions.readFrom(in, format);
         timers.readFrom(in);
         keys.readFrom(in, format, cursor.timestampNanos());
-        slot.machine().restoreSnapshot(in);
-        if (in.read() >= 0) {
-            throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
-        }
-        inputs.askForWork();
         return digest;
     }
 
@@ -417,6 +425,11 @@ public final class Replica implements AutoCloseable {
     /** Returns the earliest deadline of a timer or a background step, or {@link Long#MAX_VALUE} if there is none. */
     public long nextDeadlineNanos() {
         return Math.min(timers.nextDeadlineNanos(), inputs.nextStepNanos());
+    }
+
+    /** Returns pending timers in firing order, from the given one on, as deadline, id, deadline, id. */
+    public long[] timers(long deadlineNanos, long timerId, int countMax) {
+        return timers.list(new TimerTable.Timer(deadlineNanos, timerId), countMax);
     }
 
     /** Returns the number of open sessions. */

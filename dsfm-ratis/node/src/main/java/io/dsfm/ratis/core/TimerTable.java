@@ -6,8 +6,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +88,16 @@ final class TimerTable implements Output.Timers {
 
     boolean contains(long timerId) {
         return byId.containsKey(timerId);
+    }
+
+    long[] list(Timer from, int countMax) {
+        LongStream.Builder found = LongStream.builder();
+        Iterator<Timer> timers = byDeadline.tailSet(from).iterator(); // a stream would first count them all
+        for (int i = 0; i < countMax && timers.hasNext(); i++) {
+            Timer timer = timers.next();
+            found.add(timer.deadlineNanos()).add(timer.timerId());
+        }
+        return found.build().toArray();
     }
 
     int size() {

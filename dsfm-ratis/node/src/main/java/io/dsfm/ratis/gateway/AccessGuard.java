@@ -70,7 +70,7 @@ final class AccessGuard {
     /** Returns the frames that reject the request, or null if it is permitted. */
     @Nullable
     List<NodeFrame> refusal(ClientFrame frame) {
-        Right needed = needed(frame.getKindCase());
+        Right needed = frame.getQuery().hasTables() ? Right.INSPECT : needed(frame.getKindCase());
         if (needed == null || caller.may(needed)) {
             return null;
         }

@@ -18,6 +18,8 @@ import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.Subscribe;
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
@@ -141,6 +143,11 @@ public interface NodeService {
     default CompletableFuture<Void> changeMember(MemberRequest request) {
         return CompletableFuture.failedFuture(
                 new RefusedException(RefusalReason.FAILED, "this node does not support membership changes"));
+    }
+
+    /** Reads a service's tables. */
+    default CompletableFuture<TablePage> readTables(TableRequest request) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot read tables"));
     }
 
     /** Starts a backup or returns its next chunk. */

@@ -282,7 +282,13 @@ final class RequestAdapter {
         }
         gateway.metrics().queries.mark();
         byte[] bytes = query.getQuery().toByteArray();
-        if (query.getHere()) {
+        if (query.hasTables()) {
+            call(
+                    id,
+                    () -> node.readTables(query.getTables()),
+                    page -> NodeFrame.newBuilder()
+                            .setAnswer(Answer.newBuilder().setCorrelationId(id).setTables(page)));
+        } else if (query.getHere()) {
             call(id, () -> node.queryHere(bytes), answer -> answer(id, answer.answer(), answer.ageNanos()));
         } else {
             call(id, () -> node.query(bytes), answer -> answer(id, answer, 0));

@@ -11,6 +11,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -126,7 +127,7 @@ final class Host {
     private void handle(Message message) throws IOException {
         switch (message.type()) {
             case EXECUTE, TIMER -> execute(message);
-            case QUERY -> query(message);
+            case QUERY, TABLES -> query(message);
             case DIGEST -> link.send(answer.begin(MessageType.DIGEST_IS).putLong(machine.digest()));
             case HAS_WORK -> link.send(answer.begin(MessageType.ANSWER).putByte(machine.hasBackgroundWork() ? 1 : 0));
             case SNAPSHOT -> writeSnapshot();
@@ -185,7 +186,8 @@ final class Host {
     private void query(Message message) throws IOException {
         byte[] found;
         try {
-            found = machine.query(message.body().slice().asReadOnlyBuffer());
+            ByteBuffer body = message.body().slice().asReadOnlyBuffer();
+            found = message.type() == MessageType.QUERY ? machine.query(body) : machine.readTables(body);
         } catch (RuntimeException e) {
             fail(e.toString());
             return;

@@ -49,7 +49,9 @@ public enum MessageType {
     /** To the host: continue with the rules of another version. The response is {@link #DONE}. */
     VERSION(20),
     /** To the host: whether there is background work. The response is an {@link #ANSWER} of one byte. */
-    HAS_WORK(21);
+    HAS_WORK(21),
+    /** To DSFM's own host: read a service's tables. The response is {@link #ANSWER}. */
+    TABLES(41);
 
     /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the output must include the state digest. */
     public static final int DIGEST_FLAG = 1;
@@ -60,7 +62,7 @@ public enum MessageType {
     /** In the flags of {@link #OUTPUT}: the output is a fallback, and is followed by its cause in UTF-8. */
     public static final int FALLBACK_FLAG = 4;
 
-    private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[values().length + 1];
+    private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[Byte.MAX_VALUE];
 
     static {
         for (MessageType type : values()) {
@@ -77,7 +79,7 @@ public enum MessageType {
     static MessageType of(int code) throws IOException {
         MessageType type = code < 0 || code >= BY_CODE.length ? null : BY_CODE[code];
         if (type == null) {
-            throw new IOException("unknown message type: code=" + code + ", accepted: 1 to " + values().length);
+            throw new IOException("unknown message type: code=" + code + ", accepted: 1 to " + VERSION.code);
         }
         return type;
     }

@@ -58,6 +58,11 @@ public class JarMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
+    public byte[] readTables(ByteBuffer request) {
+        return contextLoader.call(() -> machine.readTables(request));
+    }
+
+    @Override
     public byte[] query(ByteBuffer query) {
         return contextLoader.call(() -> machine.query(query));
     }

@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.request.MemberRequests;
 import io.dsfm.ratis.node.request.ReadRequests;
 import io.dsfm.ratis.node.request.SessionRequests;
 import io.dsfm.ratis.node.status.StatusReader;
+import io.dsfm.ratis.node.tables.TableViews;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
@@ -31,6 +32,8 @@ import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.Subscribe;
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
@@ -51,6 +54,7 @@ final class NodeBackend implements NodeService {
     private final MemberDirectory directory;
     private final SessionRequests sessions;
     private final ReadRequests reads;
+    private final TableViews tables;
     private final MemberRequests members;
 
     NodeBackend(NodeParts parts, StatusReader statusReader, BackupSender backups, LogCompatibility compatibility) {
@@ -65,6 +69,12 @@ final class NodeBackend implements NodeService {
                 parts.log, parts.leadership, parts.inputPath, parts.execution, parts.keySupport, compatibility);
         reads = new ReadRequests(
                 node, parts.log, parts.members, parts.leadership, parts.execution, peers.rivals, peers.staleness);
+        tables = new TableViews(
+                parts.execution,
+                reads::query,
+                parts.join::groupIdText,
+                parts.store.directory().temporary(),
+                TableViews.IDLE);
         members = new MemberRequests(parts.log, parts.leadership, peers.changes);
     }
 
@@ -140,6 +150,11 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<byte[]> query(byte[] query) {
         return reads.query(query);
+    }
+
+    @Override
+    public CompletableFuture<TablePage> readTables(TableRequest request) {
+        return tables.read(request);
     }
 
     @Override

@@ -94,6 +94,9 @@ final class AccessGuardTest {
     void eachRequestNeedsItsRightAndNoOther() {
         assertNeeds(Right.SUBMIT, MissingRight.MISSING_SUBMIT, OPEN, SUBMIT, KEEP_ALIVE);
         assertNeeds(Right.QUERY, MissingRight.MISSING_QUERY, QUERY);
+        ClientFrame.Builder tables = QUERY.toBuilder();
+        tables.getQueryBuilder().getTablesBuilder().setTable("accounts");
+        assertNeeds(Right.INSPECT, MissingRight.MISSING_INSPECT, tables.build());
         assertNeeds(Right.FOLLOW, MissingRight.MISSING_FOLLOW, SUBSCRIBE);
         assertNeeds(
                 Right.ADMINISTER,

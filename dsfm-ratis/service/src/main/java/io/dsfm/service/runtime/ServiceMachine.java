@@ -36,6 +36,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     private final Definition definition;
     private final String engine;
     private final Supplier<Store> stores;
+    private final OpenViews views = new OpenViews();
     private Dispatcher dispatcher;
     private byte[] catalog;
     /** The last catalog that was checked, and its successor. Results wait for a takeover, but not for its plan. */
@@ -89,6 +90,11 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     @Override
     public boolean hasBackgroundWork() {
         return !dispatcher.indexes.steps().isEmpty();
+    }
+
+    @Override
+    public byte[] readTables(ByteBuffer request) {
+        return views.serve(request, rows(), catalog);
     }
 
     @Override
@@ -153,7 +159,9 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     @Override
     public Object state() {
         Rows rows = rows();
-        return new SharedState(engine, summary(), () -> StoreBridge.export(rows.giveAway())).export();
+        Map<String, Long> sizesBytes = rows.rowCounts();
+        sizesBytes.replaceAll((name, count) -> rows.table(name).sizeBytes);
+        return new SharedState(engine, summary(), () -> StoreBridge.export(rows.giveAway()), sizesBytes).export();
     }
 
     @Override
@@ -180,6 +188,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         byte[] next = evolve(version, summary.catalog());
         Rows rows =
                 new Rows(stores, StoreBridge.importStore(shared.store().get()), summary.rowCounts(), summary.digest());
+        shared.sizesBytes().forEach((name, sizeBytes) -> rows.table(name).sizeBytes = sizeBytes);
         try {
             switchTo(rows, version, next);
         } finally {
@@ -202,6 +211,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     @Override
     public void close() {
+        views.close();
         rows().close();
     }
 

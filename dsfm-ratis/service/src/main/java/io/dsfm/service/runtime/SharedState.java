@@ -2,6 +2,7 @@ package io.dsfm.service.runtime;
 
 import io.dsfm.service.runtime.SnapshotFormat.Summary;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param engine the name of the engine that keeps the rows
  * @param store makes the machine give its store away, and returns it as a {@link StoreBridge} function
+ * @param sizesBytes by table; empty from earlier versions of this library
  */
-record SharedState(String engine, Summary summary, Supplier<Object> store) {
+record SharedState(String engine, Summary summary, Supplier<Object> store, Map<String, Long> sizesBytes) {
 
     /** Versions of this library with different formats exchange snapshots instead. */
     static final String FORMAT = "dsfm-service/1";
 
     Object export() {
-        return List.of(FORMAT, engine, summary.catalog(), summary.rowCounts(), summary.digest(), store);
+        return List.of(FORMAT, engine, summary.catalog(), summary.rowCounts(), summary.digest(), store, sizesBytes);
     }
 
     /** Reverses {@link #export}. Returns null for the state of any other kind of machine. */
@@ -29,6 +31,7 @@ record SharedState(String engine, Summary summary, Supplier<Object> store) {
         }
         Summary summary =
                 new Summary((byte[]) parts.get(2), (SortedMap<String, Long>) parts.get(3), (Long) parts.get(4));
-        return new SharedState((String) parts.get(1), summary, (Supplier<Object>) parts.get(5));
+        Map<String, Long> sizesBytes = parts.size() > 6 ? (Map<String, Long>) parts.get(6) : Map.of();
+        return new SharedState((String) parts.get(1), summary, (Supplier<Object>) parts.get(5), sizesBytes);
     }
 }

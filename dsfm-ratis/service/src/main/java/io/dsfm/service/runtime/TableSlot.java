@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the runtime knows about one stored table without asking the store. */
 final class TableSlot {
+    private static final long UNKNOWN = -1;
 
     private final String name;
     private final long nameHash;
@@ -14,10 +15,14 @@ final class TableSlot {
     private long writeCount;
     private byte @Nullable [] lastWrittenKey;
 
+    /** Of all keys and values, or {@link #UNKNOWN}. */
+    long sizeBytes;
+
     TableSlot(String name, long rowCount) {
         this.name = name;
         this.nameHash = Digest64.of(name.getBytes(StandardCharsets.UTF_8));
         this.rowCount = rowCount;
+        this.sizeBytes = rowCount == 0 ? 0 : UNKNOWN;
     }
 
     String name() {
@@ -40,6 +45,10 @@ final class TableSlot {
     /** Records a write, and returns the amount by which it changes the digest. */
     long onWrite(byte[] key, byte @Nullable [] before, byte @Nullable [] after) {
         rowCount += (after == null ? 0 : 1) - (before == null ? 0 : 1);
+        if (sizeBytes != UNKNOWN) {
+            sizeBytes +=
+                    (after == null ? 0 : key.length + after.length) - (before == null ? 0 : key.length + before.length);
+        }
         writeCount++;
         lastWrittenKey = key;
         long keyHash = Digest64.append(nameHash, key, 0, key.length);

@@ -1,18 +1,8 @@
 package io.dsfm.service.text;
 
-import com.google.protobuf.Any;
-import com.google.protobuf.Api;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Duration;
-import com.google.protobuf.Empty;
-import com.google.protobuf.FieldMask;
-import com.google.protobuf.StringValue;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Timestamp;
 import io.dsfm.service.wire.ProtoFiles;
-import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,22 +18,6 @@ record AnyTypes(Function<String, @Nullable Descriptor> declared) {
     Descriptor find(String url) {
         String name = url.substring(url.lastIndexOf('/') + 1);
         Descriptor type = declared.apply(name);
-        return type != null ? type : WellKnown.BY_NAME.get(name);
-    }
-
-    /** Loaded on first use, because most services have no {@code Any}. */
-    private static final class WellKnown {
-
-        static final Map<String, Descriptor> BY_NAME = ProtoFiles.messages(Stream.of(
-                        Any.getDescriptor(),
-                        Api.getDescriptor(),
-                        Duration.getDescriptor(),
-                        Empty.getDescriptor(),
-                        FieldMask.getDescriptor(),
-                        StringValue.getDescriptor(),
-                        Struct.getDescriptor(),
-                        Timestamp.getDescriptor())
-                .map(Descriptor::getFile)
-                .toList());
+        return type != null ? type : ProtoFiles.WellKnown.BY_NAME.get(name);
     }
 }

@@ -1,11 +1,13 @@
 package io.dsfm.service.text;
 
+import com.google.gson.JsonElement;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.ProtoFiles;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -55,6 +57,20 @@ public final class JsonMessages {
      */
     public String format(Descriptor type, byte[] message) throws InvalidProtocolBufferException {
         return JsonSyntax.format(printer.print(DynamicMessage.parseFrom(type, message)));
+    }
+
+    /** Like {@link #format(Descriptor, byte[])}, but prints a substitute for a value that has no form. */
+    public static String show(Descriptor type, byte[] message, Function<String, @Nullable Descriptor> types) {
+        try {
+            return JsonSyntax.format(new MessagePrinter(types).print(DynamicMessage.parseFrom(type, message)));
+        } catch (InvalidProtocolBufferException e) {
+            return "{" + quote(JsonForm.UNKNOWN) + ": " + quote(HexFormat.of().formatHex(message)) + "}";
+        }
+    }
+
+    /** Parses any JSON value strictly. */
+    public static JsonElement tree(String json) {
+        return JsonSyntax.parse(json);
     }
 
     /** Returns the text as a JSON string. */

@@ -1,12 +1,21 @@
 package io.dsfm.service.wire;
 
+import com.google.protobuf.Any;
+import com.google.protobuf.Api;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.Duration;
+import com.google.protobuf.Empty;
+import com.google.protobuf.FieldMask;
+import com.google.protobuf.StringValue;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Timestamp;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Lists what {@code .proto} files declare and import. */
 public final class ProtoFiles {
@@ -45,5 +54,23 @@ public final class ProtoFiles {
                 addMessages(type.getNestedTypes(), byName);
             }
         }
+    }
+
+    /** Protobuf's well-known types. Loaded on first use, because most services have no {@code Any}. */
+    public static final class WellKnown {
+        public static final List<FileDescriptor> FILES = withImports(Stream.of(
+                        Any.getDescriptor(),
+                        Api.getDescriptor(),
+                        Duration.getDescriptor(),
+                        Empty.getDescriptor(),
+                        FieldMask.getDescriptor(),
+                        StringValue.getDescriptor(),
+                        Struct.getDescriptor(),
+                        Timestamp.getDescriptor())
+                .map(Descriptor::getFile)
+                .toList());
+        public static final Map<String, Descriptor> BY_NAME = Map.copyOf(messages(FILES));
+
+        private WellKnown() {}
     }
 }

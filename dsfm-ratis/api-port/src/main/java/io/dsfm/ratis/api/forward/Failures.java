@@ -39,6 +39,13 @@ final class Failures {
                 : Answer.notExecuted(Code.INTERNAL, message(failure));
     }
 
+    static Answer ofTables(Throwable failure) {
+        Code other = failure instanceof IllegalArgumentException ? Code.INVALID_ARGUMENT : Code.INTERNAL;
+        return failure instanceof RefusedException refused
+                ? refused(refused, Code.ABORTED)
+                : Answer.notExecuted(other, message(failure));
+    }
+
     private static Answer refused(RefusedException refused, Code other) {
         return refused.reason() == RefusedException.Reason.TOO_LARGE
                 ? Answer.tooLarge(message(refused))

@@ -7,10 +7,13 @@ import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SessionLostException;
 import io.dsfm.ratis.client.SubmitOptions;
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.ratis.proto.TableRequest;
 import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +90,21 @@ public final class Forwarder implements AutoCloseable {
             replaceIfBroken(current, failure);
             return Failures.ofQuery(failure);
         });
+    }
+
+    /** Reads tables, and continues with {@code next} off the client's thread, which all calls share. */
+    public CompletableFuture<Answer> readTables(
+            TableRequest.Builder request, CallOptions options, Function<TablePage, CompletableFuture<Answer>> next) {
+        GroupClient current = client();
+        if (current == null) {
+            return CompletableFuture.completedFuture(shuttingDown());
+        }
+        return current.readTables(request.build(), groupTimeout(options.timeout()))
+                .thenComposeAsync(next, ForkJoinPool.commonPool())
+                .exceptionally(failure -> {
+                    replaceIfBroken(current, failure.getCause());
+                    return Failures.ofTables(failure.getCause());
+                });
     }
 
     /** Answers the calls in flight, as unknown unless they were never sent, and refuses all later ones. */

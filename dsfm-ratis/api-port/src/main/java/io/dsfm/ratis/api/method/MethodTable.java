@@ -121,7 +121,12 @@ public final class MethodTable implements Methods {
         }
         UnaryMethod method =
                 earlier.computeIfAbsent(encoded, this::build).byName().get(fullName);
-        return method == null || builtIn.contains(method) || Schema.isQuery(method.descriptor()) ? null : method;
+        return method == null
+                        || builtIn.contains(method)
+                        || method.descriptor().getService().equals(GroupMethods.SERVICE)
+                        || Schema.isQuery(method.descriptor())
+                ? null
+                : method;
     }
 
     @Override
@@ -183,6 +188,7 @@ public final class MethodTable implements Methods {
                 methods.add(new CheckedMethod(method, json, new ServiceMethod(host, forwarder, method)));
             }
         }
+        methods.addAll(new TableMethods(host, forwarder).all(schema));
         methods.addAll(builtIn);
         Map<String, UnaryMethod> byName = new LinkedHashMap<>();
         methods.forEach(method -> byName.put(fullName(method.descriptor()), method));

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.api;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.util.List;
@@ -32,5 +33,10 @@ public interface ApiPortProvider {
     /** Returns the commands in a service's schema. */
     default List<MethodDescriptor> commands(byte[] schema) {
         return List.of();
+    }
+
+    /** Returns the format of the tables that a page describes. */
+    default TableFormat tableFormat(TablePage description) {
+        throw new IllegalArgumentException("this port knows no tables");
     }
 }

@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.disk.DiskFault;
+import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -76,6 +77,14 @@ public final class ApiPorts {
     /** See {@link ApiPortProvider#exampleCall}. */
     public static String exampleCall(NodeConfig config, byte[] schema) throws ConfigException {
         return find(config, Installed.LOADER).get().exampleCall(schema);
+    }
+
+    /** Returns the format of the tables that a page describes. */
+    public static TableFormat tableFormat(TablePage description) throws IOException {
+        return ServiceLoader.load(ApiPortProvider.class, Installed.LOADER)
+                .findFirst()
+                .orElseThrow(() -> new IOException("lib/api, or io.dsfm:dsfm-api-port, is not installed"))
+                .tableFormat(description);
     }
 
     static ApiPort start(ApiHost host, ClassLoader loader) throws ConfigException {

@@ -10,6 +10,7 @@ import io.dsfm.ratis.proto.RefusalReason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -41,6 +42,11 @@ record Queries(
 
     /** Queries the most advanced trusted instance and completes {@code reply} with its answer. */
     void ask(byte[] query, CompletableFuture<byte[]> reply) {
+        ask(query, (instance, replica) -> replica.query(query), reply);
+    }
+
+    /** Lets {@code reader} answer in place of the state machine. */
+    void ask(byte[] query, BiFunction<Instance, Replica, byte[]> reader, CompletableFuture<byte[]> reply) {
         Instance allowed = furthest(each -> bans.refusal(each, query) == null);
         Instance asked = allowed == null ? furthest(each -> true) : allowed;
         if (asked == null) {
@@ -54,7 +60,7 @@ record Queries(
                         throw new RefusedException(RefusalReason.FAILED, ban);
                     }
                     requireHealthy(asked, replica);
-                    byte[] answer = replica.query(query);
+                    byte[] answer = reader.apply(asked, replica);
                     long index = replica.lastIndex();
                     BooleanSupplier isDecided = asked.outcomes().fallbacks().decided();
                     releaseCycle.execute(() -> held.onAnswer(begun, index, isDecided, answer));

@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.gateway.OutcomeSink;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -338,8 +340,13 @@ public final class ReleaseAgent {
 
     /** Runs a query on any node, against a state that includes everything it knows to be committed. */
     public CompletableFuture<byte[]> queryHere(byte[] query) {
+        return readHere(query, (instance, replica) -> replica.query(query));
+    }
+
+    /** Like {@link #queryHere}, but {@code reader} answers, on the instance's thread. */
+    public CompletableFuture<byte[]> readHere(byte[] query, BiFunction<Instance, Replica, byte[]> reader) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        command(() -> queries.ask(query, reply));
+        command(() -> queries.ask(query, reader, reply));
         return reply;
     }
 

@@ -210,9 +210,18 @@ class RemoteMachine implements PipelinedMachine {
 
     @Override
     public byte[] query(ByteBuffer query) {
+        return ask(MessageType.QUERY, query);
+    }
+
+    @Override
+    public byte[] readTables(ByteBuffer read) {
+        return ask(MessageType.TABLES, read);
+    }
+
+    private byte[] ask(MessageType type, ByteBuffer query) {
         byte[] bytes = new byte[query.remaining()];
         query.duplicate().get(bytes);
-        request.begin(MessageType.QUERY).put(bytes, 0, bytes.length);
+        request.begin(type).put(bytes, 0, bytes.length);
         call(timeout);
         require(MessageType.ANSWER, 0);
         return answer.readBytes();

@@ -62,7 +62,7 @@ public final class VersionArchive {
         this.directory = directory;
         this.builds = builds;
         this.startSnapshotIndex = Math.max(0, snapshotIndex);
-        this.saved = read(directory.resolve(FILE));
+        this.saved = read(directory);
         this.spans = new VersionSpans(saved.getSpansList(), builds.version());
         saved.getSchemasList().forEach(schema -> recorded.put(schema.getVersion(), schema));
         this.pinned = recorded.values().stream()
@@ -80,7 +80,9 @@ public final class VersionArchive {
         }
     }
 
-    private static VersionHistory read(Path file) {
+    /** Reads the file in a data directory. The result is empty if there is no intact one. */
+    public static VersionHistory read(Path directory) {
+        Path file = directory.resolve(FILE);
         try {
             byte[] bytes = Files.readAllBytes(file);
             int length = bytes.length - Integer.BYTES;

@@ -1,0 +1,165 @@
+package io.dsfm.ratis.api.method;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static io.dsfm.service.text.JsonMessages.quote;
+
+import com.google.common.base.Suppliers;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonPrimitive;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
+import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.node.api.TableFormat;
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.service.Keys;
+import io.dsfm.service.schema.Catalog;
+import io.dsfm.service.schema.CatalogTypes;
+import io.dsfm.service.schema.Schema;
+import io.dsfm.service.text.JsonMessages;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON of keys and rows. A row type comes from the schema if that has it, and otherwise from the catalog. */
+public final class TableJson implements TableFormat {
+    private static final long EXACT_MAX = (1L << 53) - 1;
+    private static final Pattern TOKEN = Pattern.compile("\\w+|.");
+
+    private final Map<String, List<String>> tokens = new HashMap<>();
+    private final Map<String, Descriptor> types = new HashMap<>();
+    private final Supplier<@Nullable Schema> schema;
+    private final Supplier<Map<String, Descriptor>> catalog;
+
+    /** Creates the format of the tables that a page describes. */
+    public TableJson(TablePage page) {
+        schema = Suppliers.memoize(() -> page.getSchema().isEmpty()
+                ? null
+                : Schema.decode(page.getSchema().toByteArray()));
+        catalog = Suppliers.memoize(
+                () -> CatalogTypes.of(Catalog.decode(page.getCatalog().toByteArray())));
+    }
+
+    private Descriptor type(String fullName) {
+        return types.computeIfAbsent(
+                fullName,
+                name -> Optional.ofNullable(schema.get())
+                        .map(known -> known.message(name))
+                        .orElseGet(() -> catalog.get().get(CatalogTypes.nameOf(name))));
+    }
+
+    @Override
+    public String row(String rowType, byte[] row) {
+        return JsonMessages.show(type(rowType), row, this::type);
+    }
+
+    @Override
+    public Map<String, Boolean> columns(String rowType) {
+        Map<String, Boolean> columns = new LinkedHashMap<>();
+        if (!rowType.startsWith("google.protobuf.")) {
+            type(rowType)
+                    .getFields()
+                    .forEach(field -> columns.put(field.getName(), field.getJavaType() == JavaType.LONG));
+        }
+        return columns;
+    }
+
+    /** Splits a type such as {@code (string,long)} into names and punctuation. */
+    private List<String> tokens(String keyType) {
+        return tokens.computeIfAbsent(
+                keyType,
+                type -> TOKEN.matcher(type).results().map(MatchResult::group).toList());
+    }
+
+    @Override
+    public String key(String keyType, byte[] key) {
+        ByteBuffer in = ByteBuffer.wrap(key);
+        StringBuilder json = new StringBuilder();
+        for (String token : tokens(keyType)) {
+            json.append(
+                    switch (token) {
+                        case "(" -> "[";
+                        case "," -> ", ";
+                        case ")" -> "]";
+                        case "int" -> read(Keys.INT, in).toString();
+                        case "string" -> quote(read(Keys.STRING, in));
+                        case "bytes" ->
+                            quote(Base64.getEncoder()
+                                    .encodeToString(read(Keys.BYTES, in).toByteArray()));
+                        case "time" ->
+                            quote(Instant.EPOCH.plusNanos(read(Keys.LONG, in)).toString());
+                        default -> {
+                            Long number = read(Keys.LONG, in);
+                            yield number >= -EXACT_MAX && number <= EXACT_MAX
+                                    ? number.toString()
+                                    : quote(number.toString());
+                        }
+                    });
+        }
+        return json.toString();
+    }
+
+    private static <K> K read(Keys<K> type, ByteBuffer in) {
+        K part = type.decode(ByteString.copyFrom(in.slice()).toByteArray());
+        in.position(in.position() + type.encode(part).length);
+        return part;
+    }
+
+    @Override
+    public byte[] parseKey(String keyType, String text, boolean isPrefix) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        boolean isTuple = keyType.startsWith("(");
+        try {
+            write(
+                    tokens(keyType).iterator(),
+                    isTuple ? JsonMessages.tree(text) : new JsonPrimitive(text),
+                    isPrefix,
+                    out);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new IllegalArgumentException(
+                    "invalid " + (isPrefix ? "prefix: " : "key: ") + Refusal.quote(text) + ", accepted: "
+                            + (isTuple
+                                    ? "a JSON array with the " + (isPrefix ? "first " : "") + "parts of "
+                                    : "a value of type ")
+                            + keyType.replace("bytes", "bytes in Base64"),
+                    e);
+        }
+        boolean isOpenEnded = isPrefix && (keyType.equals("string") || keyType.equals("bytes"));
+        return Arrays.copyOf(out.toByteArray(), out.size() - (isOpenEnded ? Keys.STRING.encode("").length : 0));
+    }
+
+    private static void write(Iterator<String> type, JsonElement value, boolean isPrefix, ByteArrayOutputStream out) {
+        String token = type.next();
+        if (token.equals("(")) {
+            for (var parts = value.getAsJsonArray().iterator(); parts.hasNext(); token = type.next()) {
+                checkArgument(!token.equals(")"));
+                write(type, parts.next(), isPrefix && !parts.hasNext(), out);
+            }
+            checkArgument(isPrefix || token.equals(")"));
+            return;
+        }
+        String text = value.getAsJsonPrimitive().getAsString();
+        out.writeBytes(
+                switch (token) {
+                    case "int" -> Keys.INT.encode(Integer.valueOf(text));
+                    case "long" -> Keys.LONG.encode(Long.valueOf(text));
+                    case "string" -> Keys.STRING.encode(text);
+                    case "bytes" ->
+                        Keys.BYTES.encode(
+                                ByteString.copyFrom(Base64.getDecoder().decode(text)));
+                    default -> throw new IllegalArgumentException(token);
+                });
+    }
+}

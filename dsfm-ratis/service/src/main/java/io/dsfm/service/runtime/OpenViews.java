@@ -1,0 +1,65 @@
+package io.dsfm.service.runtime;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import io.dsfm.service.store.View;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The frozen views from which a node reads tables. The node limits their number and age. Nodes of other versions speak
+ * this protocol too. Numbers are varints, and bytes follow their length.
+ *
+ * <pre>
+ * 1 view                          opens:  catalog (name rowCount sizeBytes)*
+ * 2 view table fromKey rowsMax    scans:  (key value)*
+ * 3 view                          closes
+ * </pre>
+ */
+final class OpenViews {
+    private static final int OPEN = 1;
+    private static final int SCAN = 2;
+    private static final int CLOSE = 3;
+
+    private final Map<Long, View> views = new HashMap<>();
+
+    byte[] serve(ByteBuffer request, Rows rows, byte[] catalog) {
+        CodedInputStream in = CodedInputStream.newInstance(request);
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        CodedOutputStream out = CodedOutputStream.newInstance(response);
+        try {
+            int operation = in.readInt32();
+            long id = in.readInt64();
+            View view = views.get(id);
+            if (operation == OPEN) {
+                views.put(id, rows.freeze());
+                out.writeByteArrayNoTag(catalog);
+                for (String name : rows.rowCounts().keySet()) {
+                    out.writeStringNoTag(name);
+                    out.writeInt64NoTag(rows.table(name).rowCount());
+                    out.writeInt64NoTag(rows.table(name).sizeBytes);
+                }
+            } else if (view == null) {
+                throw new IllegalStateException("the instance was rebuilt, or another version was activated");
+            } else if (operation == SCAN) {
+                for (byte[] part : view.scan(in.readString(), in.readByteArray(), null, false, in.readInt32())) {
+                    out.writeByteArrayNoTag(part);
+                }
+            } else if (operation == CLOSE) {
+                views.remove(id).close();
+            }
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return response.toByteArray();
+    }
+
+    void close() {
+        views.values().forEach(View::close);
+    }
+}
