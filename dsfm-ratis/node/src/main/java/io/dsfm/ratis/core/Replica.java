@@ -345,6 +345,7 @@ public final class Replica implements AutoCloseable {
         if (in.read() >= 0) {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
         }
+        inputs.askForWork();
         long restoredDigest = snapshotDigest();
         if (restoredDigest != expectedDigest) {
             throw new IOException("the restored state does not match the snapshot's digest: index=" + cursor.index()

@@ -79,7 +79,7 @@ public enum MessageType {
     static MessageType of(int code) throws IOException {
         MessageType type = code < 0 || code >= BY_CODE.length ? null : BY_CODE[code];
         if (type == null) {
-            throw new IOException("unknown message type: code=" + code + ", accepted: 1 to " + VERSION.code);
+            throw new IOException("unknown message type: code=" + code + ", accepted: 1 to " + HAS_WORK.code);
         }
         return type;
     }
