@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.util.List;
@@ -13,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 final class JsonLinesFile implements RowFile {
     private final BufferedReader in;
     private final List<String> ignored;
+    private final boolean hasRowMessage;
     private long line;
 
     JsonLinesFile(BufferedReader in, String first, Descriptor type, List<String> ignored) {
         this.in = in;
         this.ignored = ignored;
-        members(first).remove(ignored).fieldNames().forEachRemaining(name -> {
+        var row = type.findFieldByName("row");
+        hasRowMessage = row != null && row.getJavaType() == JavaType.MESSAGE;
+        columns(members(first)).fieldNames().forEachRemaining(name -> {
             if (!name.matches("#text|@unknown") && RequestEncoder.field(type, name) == null) {
                 throw RowFile.unknownColumn(name, type);
             }
@@ -38,7 +42,16 @@ final class JsonLinesFile implements RowFile {
 
     @Override
     public ObjectNode request(Row row) throws JsonProcessingException {
-        return parse(row.cells().get(0)).remove(ignored);
+        return columns(parse(row.cells().get(0)));
+    }
+
+    /** Gives a line of a table dump the columns that the dump has as CSV, and drops the ignored ones. */
+    private ObjectNode columns(ObjectNode object) {
+        if (!hasRowMessage && object.size() == 2 && object.has("key") && object.get("row") instanceof ObjectNode row) {
+            row.set(row.has("key") ? "row key" : "key", object.get("key"));
+            return row.remove(ignored);
+        }
+        return object.remove(ignored);
     }
 
     @Override

@@ -114,6 +114,11 @@ class FileLoadTest {
         load(0);
 
         assertThat(EXECUTED).containsExactly(request(json));
+
+        write("{\"key\": 1, \"row\": " + row + "}", "UTF-8");
+        assertThat(load(2).err()).contains("'key'", "--ignore");
+        load(0, "--ignore=key");
+        assertThat(EXECUTED).containsExactly(request(json));
     }
 
     @Test
