@@ -19,6 +19,9 @@ config:
   group: sample
   application: matching-engine
   variants: [tree, ladder]
+  # For `dsfm deploy`, which also needs tls.secret and tls.clientCertificates: required.
+  # deploy: on
+  # permissions: [{name: ci.example.org, may: [deploy]}]
 
 # Appended to the host names, such as dsfm-0.dsfm. For clients in other namespaces, use .NAMESPACE
 hostSuffix: ''

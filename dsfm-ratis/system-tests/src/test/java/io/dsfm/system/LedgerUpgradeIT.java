@@ -13,9 +13,9 @@ import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.InstanceProfile;
-import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.system.Workspace.Program;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -64,13 +64,12 @@ final class LedgerUpgradeIT {
     void keepsEveryCentThroughKillsSnapshotsAndUpgrades() throws Exception {
         LedgerJars jars = new LedgerJars(directory.resolve("jars"));
         InstanceProfile first = HEAP.from(jars.first());
-        InstanceProfile shadow = HEAP.from(jars.second()).asShadow();
-        // At the small scale, six more JVMs would take longer to start than the test takes.
-        InstanceProfile second = IS_FULL_SCALE ? shadow.in(ProcessOptions.of("-Xmx512m")) : shadow;
+        Files.copy(jars.second(), directory.resolve("ledger-2.jar"));
         InstanceProfile incompatible = HEAP.from(jars.incompatible()).asShadow();
         ClusterOptions options = ClusterOptions.of("ledger", directory, Collections.nCopies(3, List.of("heap")))
                 .withHeapMegabytes(1024)
-                .withConfiguration(config -> config.withInstances(List.of(first, second)));
+                .withConfiguration(config -> config.withInstances(List.of(first))
+                        .with(config.network().withDeploy(true)));
         try (LocalCluster started = LocalCluster.start(options);
                 GroupClient client = GroupClient.connect(
                         new ClientOptions(started.clientAddresses(), options.group(), 1, WINDOW, TIMEOUT))) {
@@ -83,13 +82,12 @@ final class LedgerUpgradeIT {
                 for (NodeProcess node : cluster.nodes()) {
                     snapshot(node);
                 }
-                killAndRestartLeader(first, second);
-                await("the shadows are comparing", this::areShadowsComparing);
+                killAndRestartLeader(first);
                 activate(2, 0);
                 activate(1, 1);
-                // The shadows may still be waiting for a snapshot of version 1.
-                activate(2, 0, "--despite-differences");
-                killAndRestartLeader(first, second, incompatible);
+                assertThat(dsfm("deploy", "--rollback").output).contains("already gone back from version 2 to 1");
+                activate(2, 0, "--no-shadow");
+                killAndRestartLeader(first, incompatible);
                 requireRefusal();
             } finally {
                 load.stop();
@@ -137,32 +135,24 @@ final class LedgerUpgradeIT {
     /** Runs one of the guide's commands, and compares what it prints. */
     private void activate(int version, int listing, String... options) throws Exception {
         List<String> lines = LedgerJars.listings("console").get(listing).lines().toList();
-        assertThat(lines.get(0)).isEqualTo("$ ./dsfm activate --config n1.yaml " + version);
+        String command = lines.get(0).replace("$ ./dsfm ", "").replace("--config n1.yaml", "--deadline 2m");
         String expected =
                 Pattern.quote(String.join("\n", lines.subList(1, lines.size()))).replace("...", "\\E.*\\Q");
         awaitResults();
         load.stalls.endPeriod(System.nanoTime());
 
         Run run = dsfm(
-                Stream.concat(Stream.of("activate", Integer.toString(version), "--deadline", "2m"), Stream.of(options))
-                        .toArray(String[]::new));
+                Stream.concat(Stream.of(command.split(" ")), Stream.of(options)).toArray(String[]::new));
 
         assertThat(run.exitCode).as(run.output).isZero();
         // After a leader change, the command may find that its first request has succeeded.
-        assertThat(run.output).containsPattern(expected + "|the group runs version " + version + "\n");
+        assertThat(run.output).containsPattern("(?s)" + expected + "|the group runs version " + version + "\n");
         awaitResults();
         System.out.printf(
                 Locale.ROOT,
-                "longest wait during 'activate %d', including its trial: %.1f ms%n",
+                "longest wait during the change to version %d, including its trial: %.1f ms%n",
                 version,
                 load.stalls.endPeriod(System.nanoTime()).longestWaitNanos() / 1e6);
-    }
-
-    private boolean areShadowsComparing() {
-        return statuses().stream()
-                .map(status -> status.getInstances(1).getCandidate())
-                .allMatch(shadow ->
-                        shadow.getCompared() > 0 && shadow.getTrouble().isEmpty());
     }
 
     private void requireRefusal() throws Exception {

@@ -20,6 +20,7 @@ final class BuiltInCommands {
         BY_NAME.put("status", StatusCommand.class);
         BY_NAME.put("differences", DifferencesCommand.class);
         BY_NAME.put("activate", ActivateCommand.class);
+        BY_NAME.put("deploy", DeployCommand.class);
         BY_NAME.put("snapshot", SnapshotCommand.class);
         BY_NAME.put("transfer", TransferCommand.class);
         BY_NAME.put("safe-to-stop", SafeToStopCommand.class);

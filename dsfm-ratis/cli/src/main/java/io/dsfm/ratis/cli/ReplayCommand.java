@@ -139,7 +139,8 @@ final class ReplayCommand extends DsfmCommand {
             List<StateMachineProvider> chosen = named.isEmpty()
                     ? choose(data)
                     : named.stream().map(Named::provider).toList();
-            List<StateMachineProvider> others = variants(data, config).all();
+            List<StateMachineProvider> others =
+                    variants(data, config).all(chosen.get(0).variant());
             ReplayReport report = json
                     ? new ReplayJson(out, err, chosen.get(0).textFormat())
                     : new ReplayText(out, err, data.identity(), chosen.get(0).textFormat(), System::nanoTime);
@@ -233,6 +234,7 @@ final class ReplayCommand extends DsfmCommand {
     private static ReplayVariants variants(StoredData data, @Nullable NodeConfig config) throws Exception {
         return new ReplayVariants(
                 data.identity(),
+                data.directory(),
                 config,
                 "replay of " + data.directory(),
                 StateMachineCatalog.load().providers());

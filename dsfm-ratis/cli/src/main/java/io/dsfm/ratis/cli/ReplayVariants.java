@@ -8,12 +8,14 @@ import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.preflight.VariantCheck;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * @param where describes the replay, for messages
  */
 record ReplayVariants(
-        DataIdentity data, @Nullable NodeConfig config, String where, List<StateMachineProvider> onClassPath) {
+        DataIdentity data,
+        Path directory,
+        @Nullable NodeConfig config,
+        String where,
+        List<StateMachineProvider> onClassPath) {
 
     private static final String JAR = ".jar";
 
@@ -35,13 +41,15 @@ record ReplayVariants(
     record Named(String name, StateMachineProvider provider) {}
 
     /** Resolves the names, without checking which specification versions they implement. */
-    List<Named> find(List<String> names) throws ConfigException {
+    List<Named> find(List<String> names) throws ConfigException, IOException {
         List<Named> found = new ArrayList<>();
         for (String name : names) {
             InstanceProfile entry = entry(name);
             Path jar = name.endsWith(JAR) ? PathText.onCommandLine(name) : entry == null ? null : entry.jar();
             String variant = entry == null ? (jar == null ? name : "") : entry.variant();
-            found.add(new Named(name, jar == null ? onClassPath(variant, names) : open(jar, variant)));
+            StateMachineProvider stored = jar == null ? storedForData(variant) : null;
+            found.add(new Named(
+                    name, stored != null ? stored : jar == null ? onClassPath(variant, names) : open(jar, variant)));
         }
         return found;
     }
@@ -50,7 +58,12 @@ record ReplayVariants(
      * Returns the default variant, if there is a configuration: its first full instance that is not an external command.
      * After an activation, a shadow's build may be the only one that executes the data's version, and is chosen instead.
      */
-    List<Named> configured() throws ConfigException {
+    List<Named> configured() throws ConfigException, IOException {
+        StateMachineProvider stored = storedForData(
+                config == null ? "" : config.fullInstances().get(0).variant());
+        if (stored != null) {
+            return List.of(new Named(stored.variant(), stored));
+        }
         List<Named> first = List.of();
         if (config != null) {
             for (InstanceProfile instance : Stream.concat(config.fullInstances().stream(), config.shadows().stream())
@@ -66,9 +79,9 @@ record ReplayVariants(
         return first;
     }
 
-    /** Returns every available provider of the application, starting with those in the configuration's jars. */
-    List<StateMachineProvider> all() throws ConfigException {
-        List<StateMachineProvider> all = new ArrayList<>();
+    /** Returns every available provider of the application, starting with the stored and the configured jars. */
+    List<StateMachineProvider> all(String variant) throws ConfigException, IOException {
+        List<StateMachineProvider> all = new ArrayList<>(stored(variant));
         for (InstanceProfile instance : config == null ? List.<InstanceProfile>of() : config.instances()) {
             Path jar = instance.jar();
             if (jar != null) {
@@ -79,6 +92,21 @@ record ReplayVariants(
                 .filter(provider -> provider.application().equals(data.application()))
                 .forEach(all::add);
         return all;
+    }
+
+    private List<StateMachineProvider> stored(String variant) throws IOException {
+        return config == null || config.network().deploy()
+                ? StoredJar.providers(directory, data.application(), variant)
+                : List.of();
+    }
+
+    /** Returns a stored build of the data's version, unless the class path has that version. */
+    private @Nullable StateMachineProvider storedForData(String variant) throws IOException {
+        Predicate<StateMachineProvider> fits = build ->
+                build.application().equals(data.application()) && Builds.executes(build, data.specificationVersion());
+        return onClassPath.stream().anyMatch(fits)
+                ? null
+                : stored(variant).stream().filter(fits).findFirst().orElse(null);
     }
 
     private @Nullable InstanceProfile entry(String name) {

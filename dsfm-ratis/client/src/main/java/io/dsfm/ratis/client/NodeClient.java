@@ -9,6 +9,8 @@ import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.BootstrapRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DeployReply;
+import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DifferencesRequest;
 import io.dsfm.ratis.proto.HistoryRequest;
@@ -233,9 +235,23 @@ public final class NodeClient implements AutoCloseable {
 
     /** Switches the group to another application version. This node must be the leader. */
     public CompletableFuture<Activated> activate(int version) {
+        return activate(version, 0);
+    }
+
+    /** Like {@link #activate(int)}, with the deployed jar that {@link #tryVersion} has reported. */
+    public CompletableFuture<Activated> activate(int version, long jar) {
         return ask(id -> ClientFrame.newBuilder()
-                        .setActivate(Activate.newBuilder().setCorrelationId(id).setVersion(version)))
+                        .setActivate(Activate.newBuilder()
+                                .setCorrelationId(id)
+                                .setVersion(version)
+                                .setJar(jar)))
                 .thenApply(NodeFrame::getActivated);
+    }
+
+    /** Carries out one step of {@code dsfm deploy} on this node, whose {@link #welcome} must say that it can. */
+    public CompletableFuture<DeployReply> deploy(DeployRequest request) {
+        return ask(id -> ClientFrame.newBuilder().setDeploy(request.toBuilder().setCorrelationId(id)))
+                .thenApply(NodeFrame::getDeployReply);
     }
 
     /** Transfers leadership, and completes when {@code node} leads. This node must be the leader. */
@@ -395,6 +411,7 @@ public final class NodeClient implements AutoCloseable {
                 case HISTORY -> complete(frame.getHistory().getCorrelationId(), frame);
                 case VERSION_TRIED -> complete(frame.getVersionTried().getCorrelationId(), frame);
                 case ACTIVATED -> complete(frame.getActivated().getCorrelationId(), frame);
+                case DEPLOY_REPLY -> complete(frame.getDeployReply().getCorrelationId(), frame);
                 case TRANSFERRED -> complete(frame.getTransferred().getCorrelationId(), frame);
                 case MEMBER_CHANGED -> complete(frame.getMemberChanged().getCorrelationId(), frame);
                 case COMMAND_PROGRESS -> onReport(frame.getCommandProgress());

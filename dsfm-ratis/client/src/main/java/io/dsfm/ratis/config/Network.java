@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param tunnels whether clients may reach other members through this node's client port
  * @param external the members' addresses for clients outside the group's network, by node id
  * @param api the API port; null (default) for none
+ * @param deploy whether the node accepts and runs jars from {@code dsfm deploy}
  */
 public record Network(
         @Nullable HostPort raft,
@@ -21,7 +22,8 @@ public record Network(
         @Nullable HostPort http,
         boolean tunnels,
         Map<String, HostPort> external,
-        @Nullable Api api) {
+        @Nullable Api api,
+        boolean deploy) {
 
     /** Listens at the advertised addresses. */
     public static final Network DEFAULT = new Network(null, null, null, true, Map.of());
@@ -29,6 +31,17 @@ public record Network(
     /** Copies the map. */
     public Network {
         external = Map.copyOf(external);
+    }
+
+    /** Creates settings that refuse deploys. */
+    public Network(
+            @Nullable HostPort raft,
+            @Nullable HostPort client,
+            @Nullable HostPort http,
+            boolean tunnels,
+            Map<String, HostPort> external,
+            @Nullable Api api) {
+        this(raft, client, http, tunnels, external, api, false);
     }
 
     /** Creates settings without an API port. */
@@ -43,7 +56,12 @@ public record Network(
 
     /** Returns a copy with the given API port; null for none. */
     public Network withApi(@Nullable Api port) {
-        return new Network(raft, client, http, tunnels, external, port);
+        return new Network(raft, client, http, tunnels, external, port, deploy);
+    }
+
+    /** Returns a copy that accepts or refuses deploys. */
+    public Network withDeploy(boolean isEnabled) {
+        return new Network(raft, client, http, tunnels, external, api, isEnabled);
     }
 
     /** Returns the node's entry with its listen addresses in place of the advertised ones. */

@@ -31,8 +31,15 @@ final class NetworkReader {
         }
         boolean tunnels = section.choice("tunnels", List.of("on", "off"), "on").equals("on");
         section.end();
-        Network network = new Network(raft, client, http, tunnels, external);
+        Network network = new Network(raft, client, http, tunnels, external).withDeploy(deploy(root));
         return network.withApi(api(root, self == null ? null : network.listening(self)));
+    }
+
+    /** Tools for YAML 1.1, such as Helm, rewrite "on" and "off" as "true" and "false". */
+    private static boolean deploy(YamlSection root) {
+        return root.isText("deploy", "true")
+                || !root.isText("deploy", "false")
+                        && root.choice("deploy", List.of("on", "off"), "off").equals("on");
     }
 
     private static @Nullable Api api(YamlSection root, NodeConfig.@Nullable Member listening) {

@@ -46,6 +46,9 @@ public final class NodeConfigWriter {
                         .map(NodeConfigWriter::instance)
                         .collect(Collectors.joining(", ", "[", "]")));
         lines.add("release", name(config.release()));
+        if (config.network().deploy()) {
+            lines.add("deploy", "on");
+        }
         if (config.bootstrap() != Bootstrap.AUTO) {
             lines.add("bootstrap", name(config.bootstrap()));
         }

@@ -102,8 +102,16 @@ public sealed interface Input {
     /**
      * Switches the group to another specification version of the application. Has no effect if the group already runs
      * that version or the new version rejects the state. The following {@link Running} records which happened.
+     *
+     * @param jar the deployed jar of the new version. The input has no effect if {@link DeployedJars} has another one
      */
-    record Activate(int from, int to) implements Input {}
+    record Activate(int from, int to, long jar) implements Input {
+
+        /** Activates a version without naming a jar. */
+        public Activate(int from, int to) {
+            this(from, to, DeployedJars.CONFIGURED);
+        }
+    }
 
     /**
      * Records the version that the group runs at this point, so that no node executes the log with another one.

@@ -38,6 +38,8 @@ public final class InputBatchCodec {
     /** A separate kind, so that older nodes stop here instead of ignoring the version change. */
     static final byte ACTIVATE = 40;
 
+    static final byte ACTIVATE_JAR = 14;
+
     /** Real client ids are positive. */
     static final long NO_CLIENT = 0;
 
@@ -55,6 +57,9 @@ public final class InputBatchCodec {
         int left = entry.limit() - at;
         if (left >= 9 && entry.get(at) == ACTIVATE) {
             return new Input.Activate(entry.getInt(at + 1), entry.getInt(at + 5));
+        }
+        if (left >= 17 && entry.get(at) == ACTIVATE_JAR) {
+            return new Input.Activate(entry.getInt(at + 1), entry.getInt(at + 5), entry.getLong(at + 9));
         }
         boolean isRunning = left >= 17 && entry.get(at) == KEEP_ALIVE && entry.getLong(at + 1) == NO_CLIENT;
         return isRunning ? new Input.Running((int) entry.getLong(at + 9)) : null;
@@ -83,7 +88,8 @@ public final class InputBatchCodec {
             return 1 + Long.BYTES * change.limits().fields().length;
         } else if (input instanceof Input.ChangeSettings) {
             return 25;
-        } else if (input instanceof Input.Activate || input instanceof Input.Skip) {
+        } else if (input instanceof Input.Activate activate && activate.jar() == DeployedJars.CONFIGURED
+                || input instanceof Input.Skip) {
             return 9;
         }
         return 17; // every other kind has two 8-byte fields
@@ -141,6 +147,8 @@ public final class InputBatchCodec {
             }
         } else if (input instanceof Input.Checkpoint checkpoint) {
             out.put(CHECKPOINT).putLong(checkpoint.sequence()).putLong(checkpoint.chainDigest());
+        } else if (input instanceof Input.Activate activate && activate.jar() != DeployedJars.CONFIGURED) {
+            out.put(ACTIVATE_JAR).putInt(activate.from()).putInt(activate.to()).putLong(activate.jar());
         } else if (input instanceof Input.Activate activate) {
             out.put(ACTIVATE).putInt(activate.from()).putInt(activate.to());
         } else if (input instanceof Input.Skip skip) {

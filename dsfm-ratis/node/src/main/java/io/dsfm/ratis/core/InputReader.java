@@ -161,6 +161,7 @@ public final class InputReader {
             case InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readKeyLimits(true);
             case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
             case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong());
+            case InputBatchCodec.ACTIVATE_JAR -> new Input.Activate(in.getInt(), in.getInt(), in.getLong());
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
             default -> throw damaged("unknown kind of input " + kind);
         };

@@ -27,6 +27,7 @@ final class MachineSlot {
     private @Nullable PipelinedMachine pipelined;
     private int version;
     private Versions versions;
+    private DeployedJars jars = DeployedJars.NONE;
     /** Machines retained for rollback, oldest first. */
     private final ArrayDeque<Replaced> replaced = new ArrayDeque<>();
     /** Every machine that has run here and is not closed yet. */
@@ -82,7 +83,25 @@ final class MachineSlot {
 
     void versions(Versions others) {
         versions = others;
+        others.onJars(jars);
         others.onSwitchedInPlace(version);
+    }
+
+    DeployedJars jars() {
+        return jars;
+    }
+
+    void jars(DeployedJars next) {
+        jars = next;
+        versions.onJars(next);
+    }
+
+    private void changeJars(DeployedJars next, UndoLog undo) {
+        DeployedJars before = jars;
+        if (undo.isRecording() && !next.equals(before)) {
+            undo.record(() -> jars(before));
+        }
+        jars(next);
     }
 
     /** Whether a version change awaits the {@link Input.Running} that confirms or cancels it. */
@@ -99,6 +118,7 @@ final class MachineSlot {
      * @throws VersionException if the version is not installed, or another version executed the earlier entries
      */
     void continueWith(int expected, boolean isUnused, long index, UndoLog undo) {
+        changeJars(jars.running(expected), undo);
         settle(expected, index, undo);
         if (isUnused && version != expected && version != Versions.ANY) {
             use(expected);
@@ -286,9 +306,10 @@ final class MachineSlot {
 
     private void switchVersion(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
         requireVersion(activate.from());
-        if (version == activate.to()) {
+        if (version == activate.to() || jars.conflicts(activate.to(), activate.jar())) {
             return;
         }
+        changeJars(jars.after(activate, context.index()), undo);
         Replaced before = new Replaced(machine, version, context.index());
         if (versions.canSwitchInPlace(version, activate.to())) {
             activateInPlace(before, activate.to(), undo);
@@ -376,7 +397,7 @@ final class MachineSlot {
         if (before != null) {
             discard(before);
         }
-        if (version != writtenBy && version != Versions.ANY) {
+        if (version != Versions.ANY && (version != writtenBy || versions.hasWrongJar(version))) {
             StateMachine last = machine;
             int lastVersion = version;
             run(versions.create(writtenBy), writtenBy);

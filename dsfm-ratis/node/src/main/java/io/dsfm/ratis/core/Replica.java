@@ -306,6 +306,7 @@ public final class Replica implements AutoCloseable {
     /** Writes the part of a snapshot that precedes the idempotency keys and the state machine's part. */
     void writePreamble(DataOutputStream out) throws IOException {
         SnapshotFormat format = SnapshotFormat.oldestFor(sessions.hasOwners(), keys.isUsed(), keys.limits());
+        slot.jars().writeTo(out);
         format.writeTo(out);
         cursor.writeTo(out);
         out.writeLong(snapshotDigest());
@@ -329,8 +330,10 @@ public final class Replica implements AutoCloseable {
      * @throws VersionException if that version is not installed
      */
     public void restoreSnapshot(int writtenBy, InputStream stream) throws IOException {
+        DataInputStream in = new DataInputStream(stream);
+        SnapshotFormat format = SnapshotFormat.readFrom(in, slot::jars);
         slot.use(writtenBy);
-        restoreSnapshot(stream);
+        restoreMachine(in, restore(in, format));
     }
 
     /**
@@ -339,8 +342,10 @@ public final class Replica implements AutoCloseable {
      * @throws IOException if the snapshot is malformed or restores to a different digest; the replica is then unusable
      */
     public void restoreSnapshot(InputStream stream) throws IOException {
-        DataInputStream in = new DataInputStream(stream);
-        long expectedDigest = restore(in);
+        restoreSnapshot(version(), stream);
+    }
+
+    private void restoreMachine(DataInputStream in, long expectedDigest) throws IOException {
         slot.machine().restoreSnapshot(in);
         if (in.read() >= 0) {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
@@ -357,14 +362,14 @@ public final class Replica implements AutoCloseable {
     /** Reads a snapshot up to the state machine's part. Returns a closed replica, whose getters work. */
     public static Replica withoutMachine(int version, InputStream snapshot, KeyStorage storage) throws IOException {
         try (Replica replica = new Replica(new ClosedMachine(), version, Versions.NONE, 1 << 10, storage)) {
-            replica.restore(new DataInputStream(snapshot));
+            DataInputStream in = new DataInputStream(snapshot);
+            replica.restore(in, SnapshotFormat.readFrom(in));
             return replica;
         }
     }
 
     /** Restores all but the state machine, and returns the digest recorded in the snapshot. */
-    private long restore(DataInputStream in) throws IOException {
-        SnapshotFormat format = SnapshotFormat.readFrom(in);
+    private long restore(DataInputStream in, SnapshotFormat format) throws IOException {
         undo.clear();
         slot.forgetBefore(Long.MAX_VALUE);
         cursor.readFrom(in);

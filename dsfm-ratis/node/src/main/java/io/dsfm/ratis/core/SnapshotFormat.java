@@ -3,6 +3,7 @@ package io.dsfm.ratis.core;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /**
  * The format number at the start of a snapshot. A replica writes the oldest format that can hold its state, so that
@@ -40,7 +41,14 @@ enum SnapshotFormat {
     }
 
     static SnapshotFormat readFrom(DataInputStream in) throws IOException {
-        int number = in.readInt();
+        return readFrom(in, jars -> {});
+    }
+
+    static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars) throws IOException {
+        int first = in.readInt();
+        boolean hasJars = first == DeployedJars.SNAPSHOT_FORMAT;
+        onJars.accept(hasJars ? DeployedJars.readFrom(in) : DeployedJars.NONE);
+        int number = hasJars ? in.readInt() : first;
         for (SnapshotFormat format : values()) {
             if (format.number == number) {
                 return format;

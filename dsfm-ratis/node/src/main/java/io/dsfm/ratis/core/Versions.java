@@ -59,6 +59,14 @@ public interface Versions {
         return null;
     }
 
+    /** Says which jars may execute the versions, before a machine is chosen and on rollback. */
+    default void onJars(DeployedJars jars) {}
+
+    /** Whether the machine of a version was created before {@link #onJars}, from a jar that must not execute it. */
+    default boolean hasWrongJar(int version) {
+        return false;
+    }
+
     /** Called when the running machine continues with another version, including on rollback. */
     default void onSwitchedInPlace(int version) {}
 

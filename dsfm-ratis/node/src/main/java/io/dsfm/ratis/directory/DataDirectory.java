@@ -302,7 +302,7 @@ public final class DataDirectory implements AutoCloseable {
     private static String upgrade(DataIdentity stored, DataIdentity own) {
         if (stored.specificationVersion() > own.specificationVersion()) {
             return "; the group has activated version " + stored.specificationVersion()
-                    + ", so start this node with a build of that version";
+                    + ", so start this node with a build of that version, or with 'deploy: on' if it was deployed";
         }
         return "; to upgrade this data, use a build whose minSpecificationVersion is " + stored.specificationVersion()
                 + ", or keep version " + stored.specificationVersion()

@@ -30,6 +30,7 @@ public final class RestoredDirectory implements AutoCloseable {
     /** The files that a restore may create. */
     private static final List<String> PARTS = List.of(
             "raft",
+            "jars",
             "membership",
             "membership" + DurableFile.TEMP_SUFFIX,
             "stopped-in-order",

@@ -58,6 +58,7 @@ final class AccessGuard {
         return switch (kind) {
             case OPEN_SESSION, SUBMIT, KEEP_ALIVE -> Right.SUBMIT;
             case QUERY -> Right.QUERY;
+            case DEPLOY -> Right.DEPLOY;
             case SUBSCRIBE -> Right.FOLLOW;
             case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE, BOOTSTRAP, STOP_NOTICE, SKIP ->
                 Right.ADMINISTER;
@@ -71,7 +72,8 @@ final class AccessGuard {
     @Nullable
     List<NodeFrame> refusal(ClientFrame frame) {
         Right needed = frame.getQuery().hasTables() ? Right.INSPECT : needed(frame.getKindCase());
-        if (needed == null || caller.may(needed)) {
+        boolean isPartOfDeploy = frame.hasDifferences() || frame.hasTryVersion() || frame.hasActivate();
+        if (needed == null || isPartOfDeploy && caller.may(Right.DEPLOY) || caller.may(needed)) {
             return null;
         }
         String detail = denials.add(caller, needed);
@@ -118,6 +120,7 @@ final class AccessGuard {
             case DIFFERENCES -> frame.getDifferences().getCorrelationId();
             case HISTORY -> frame.getHistory().getCorrelationId();
             case TRY_VERSION -> frame.getTryVersion().getCorrelationId();
+            case DEPLOY -> frame.getDeploy().getCorrelationId();
             case ACTIVATE -> frame.getActivate().getCorrelationId();
             case BOOTSTRAP -> frame.getBootstrap().getCorrelationId();
             case STOP_NOTICE -> frame.getStopNotice().getCorrelationId();

@@ -246,4 +246,9 @@ final class Connection implements OutcomeSink {
         publisher.send(frame);
         channel.flush();
     }
+
+    String describeCaller() {
+        return "caller=" + (guard.name().isEmpty() ? "anonymous" : guard.name()) + ", address="
+                + channel.remoteAddress();
+    }
 }

@@ -6,6 +6,8 @@ import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DeployReply;
+import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
@@ -170,7 +172,7 @@ public interface NodeService {
     }
 
     /** Switches the group to another version of the application. */
-    default CompletableFuture<Activated> activate(int version) {
+    default CompletableFuture<Activated> activate(int version, long jar) {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException("this node does not support version changes"));
     }
@@ -196,5 +198,10 @@ public interface NodeService {
      */
     default HostPort tunnelTarget(String address) {
         throw new RefusedException(RefusalReason.INVALID, "that node opens no tunnels");
+    }
+
+    /** Carries out one step of a deploy. {@code sender} describes the caller for the log. */
+    default CompletableFuture<DeployReply> deploy(DeployRequest request, String sender) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node does not support deploys"));
     }
 }

@@ -128,9 +128,21 @@ final class RequestAdapter {
                 call(
                         id,
                         () -> reporting(
-                                frame, id, node.activate(frame.getActivate().getVersion())),
+                                frame,
+                                id,
+                                node.activate(
+                                        frame.getActivate().getVersion(),
+                                        frame.getActivate().getJar())),
                         done -> NodeFrame.newBuilder()
                                 .setActivated(done.toBuilder().setCorrelationId(id)));
+            }
+            case DEPLOY -> {
+                long id = frame.getDeploy().getCorrelationId();
+                call(
+                        id,
+                        () -> reporting(frame, id, node.deploy(frame.getDeploy(), sink.describeCaller())),
+                        reply -> NodeFrame.newBuilder()
+                                .setDeployReply(reply.toBuilder().setCorrelationId(id)));
             }
             case TRANSFER -> {
                 long id = frame.getTransfer().getCorrelationId();

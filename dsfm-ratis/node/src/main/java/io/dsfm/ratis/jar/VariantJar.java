@@ -27,6 +27,7 @@ public final class VariantJar implements StateMachineProvider {
     private final StateMachineProvider provider;
     private final ContextLoader contextLoader;
     private final boolean isFromSource;
+    private volatile boolean isDeployed;
 
     VariantJar(StateMachineProvider provider, ContextLoader contextLoader, boolean isFromSource) {
         this.provider = provider;
@@ -72,6 +73,17 @@ public final class VariantJar implements StateMachineProvider {
                 loader.close();
             }
         }
+    }
+
+    /** Like {@link #open}, for a jar that may execute the log only once the log names it. */
+    public static StateMachineProvider openDeployed(Path path, String application, String variant) throws IOException {
+        VariantJar jar = (VariantJar) open(path, application, variant);
+        jar.isDeployed = true;
+        return jar;
+    }
+
+    public static boolean isDeployed(StateMachineProvider build) {
+        return build instanceof VariantJar jar && jar.isDeployed;
     }
 
     /** Needed because URLClassLoader silently skips a file that is not a jar. */

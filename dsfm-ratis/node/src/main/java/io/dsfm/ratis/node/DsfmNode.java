@@ -146,6 +146,7 @@ public final class DsfmNode implements AutoCloseable {
         ProcessorCheck.check(config);
         ApiPorts.check(config);
         if (surroundings.clients().usesSockets()) {
+            ExposureCheck.requireSafeDeploy(config);
             ListenCheck.check(config); // fail before creating anything that needs closing
         }
         DataDirectory directory =
@@ -172,6 +173,7 @@ public final class DsfmNode implements AutoCloseable {
         Gateway gateway = null;
         try {
             PermissionCheck.require(config);
+            builds.stored().open();
             VersionArchive archive =
                     new VersionArchive(directory.path(), builds, RaftStarter.newestSnapshot(config, directory.path()));
             String conflict = archive.checkJars(); // before anything in the directory changes

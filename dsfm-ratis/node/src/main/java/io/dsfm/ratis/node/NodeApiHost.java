@@ -37,7 +37,7 @@ final class NodeApiHost implements ApiHost {
     private final InstalledBuilds builds;
     private final Denials denials;
     private final @Nullable ClientTls clientTls;
-    private final Map<Integer, byte[]> schemas = new ConcurrentHashMap<>();
+    private final Map<Map.Entry<Integer, Long>, byte[]> schemas = new ConcurrentHashMap<>();
     private final Map<ByteString, byte[]> earlierSchemas = new ConcurrentHashMap<>();
 
     NodeApiHost(NodeParts parts, InstalledBuilds builds, Denials denials) throws ConfigException {
@@ -69,7 +69,12 @@ final class NodeApiHost implements ApiHost {
 
     @Override
     public byte[] schema() {
-        return schemas.computeIfAbsent(parts.versions.version(), builds::schema);
+        int version = parts.versions.version();
+        byte[] schema = schemas.computeIfAbsent(
+                Map.entry(version, builds.jars().jarOf(version)),
+                key -> builds.providers(version).isEmpty() ? null : builds.schema(version));
+        // The stand-in has its own key, because the version's jar may still arrive.
+        return schema != null ? schema : schemas.computeIfAbsent(Map.entry(0, 0L), key -> builds.schema(version));
     }
 
     @Override

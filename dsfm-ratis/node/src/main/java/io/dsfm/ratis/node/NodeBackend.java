@@ -1,6 +1,8 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.gateway.NodeService;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.RefusedException;
@@ -19,6 +21,8 @@ import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DeployReply;
+import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
@@ -92,6 +96,7 @@ final class NodeBackend implements NodeService {
                 .setMaxInputBytes(parts.config.limits().inputBytes())
                 .setSupportsKeys(true)
                 .setSupportsHistory(true)
+                .setSupportsDeploy(true)
                 .setLeader(leader())
                 .addAllMembers(directory.all())
                 .build();
@@ -203,6 +208,8 @@ final class NodeBackend implements NodeService {
                                 .setActivity("waiting for the membership change to commit")
                                 .setRemaining(0)
                                 .build();
+            case DEPLOY ->
+                CommandProgress.newBuilder().setActivity("checking the jar").build();
             case TRY_VERSION -> parts.versions.trialProgress();
             case ACTIVATE -> parts.versions.activationProgress();
             default -> NodeService.super.progress(command);
@@ -249,14 +256,31 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby) {
-        return parts.versions.tryOut(version, keepStandby, parts.shadows);
+        boolean isPending = parts.deployment.isShadowPending(version);
+        return parts.versions
+                .tryOut(version, parts.deployment.jarFor(version, keepStandby), keepStandby, parts.shadows)
+                .thenApply(tried -> isPending
+                        ? tried.toBuilder()
+                                .setTrouble("the shadow waits for a snapshot, or for the node to catch up")
+                                .build()
+                        : tried);
     }
 
     @Override
-    public CompletableFuture<Activated> activate(int version) {
+    public CompletableFuture<DeployReply> deploy(DeployRequest request, String sender) {
+        return parts.deployment.onRequest(request, sender);
+    }
+
+    @Override
+    public CompletableFuture<Activated> activate(int version, long jar) {
+        if (jar != DeployedJars.CONFIGURED && !parts.deploySupport.isSupported()) {
+            return CompletableFuture.failedFuture(new RefusedException(
+                    RefusalReason.FAILED,
+                    "a member may run an earlier version of dsfm that cannot deploy: upgrade or remove it first"));
+        }
         return parts.log.isLeaderReady()
                 ? parts.peers.changes.withMembersFixed(
-                        "version " + version, () -> parts.versions.activate(version, parts.inputPath))
+                        "version " + version, () -> parts.versions.activate(version, jar, parts.inputPath))
                 : CompletableFuture.failedFuture(new RefusedException(refusal()));
     }
 

@@ -50,7 +50,10 @@ import io.dsfm.ratis.node.snapshot.job.SnapshotLoader;
 import io.dsfm.ratis.node.snapshot.job.Snapshots;
 import io.dsfm.ratis.node.status.LearnerProgress;
 import io.dsfm.ratis.node.status.StopNotices;
+import io.dsfm.ratis.node.upgrade.Deployment;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
+import io.dsfm.ratis.node.upgrade.JarKeeper;
+import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.node.upgrade.VersionChange;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
@@ -101,6 +104,9 @@ final class NodeParts {
     final SnapshotLoader restore;
     final VersionArchive archive;
     final VersionChange versions;
+    final JarProtocol jarPeers;
+    final Deployment deployment;
+    final KeySupport deploySupport;
     final LeaderLease lease;
     final PeerParts peers;
     final PeerEvents peerEvents;
@@ -216,6 +222,12 @@ final class NodeParts {
                 .toList();
         LocalHealth health = new LocalHealth(execution, directory.toFile(), tls, config.api(), ports::isApiOpen);
         readiness = new Readiness(lifecycle, log, execution, snapshots, recovery, peers.catchUp, health);
+
+        // Deployment
+        jarPeers = new JarProtocol(builds.stored(), surroundings.network(), peers.changes::othersAndNewcomer);
+        JarKeeper keeper = new JarKeeper(builds, execution, store, archive, jarPeers, log.reader());
+        deployment = new Deployment(config, keeper, snapshots, peers.catchUp::isCaughtUp);
+        deploySupport = keySupport(3, () -> builds.jars().lastIndex() > 0);
     }
 
     private ReleaseRules releaseRules(ReleaseLevel level) {
@@ -328,6 +340,7 @@ final class NodeParts {
             readiness.run();
             keySupport.remember();
             compactKeySupport.remember();
+            deploySupport.remember();
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
                 stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
                 versions.run();
@@ -337,6 +350,7 @@ final class NodeParts {
         peers.ticker.start(tick -> peerEvents.onTick(tick, slowTasks));
         inputPath.start();
         shadows = Shadows.start(config, builds.shadows(), builds.of(0), execution.feed(), store);
+        deployment.start(shadows);
         registerMetrics();
         Gateway gateway = ports.open(this);
         restore.start();
@@ -384,6 +398,7 @@ final class NodeParts {
     boolean close() {
         ports.close();
         try {
+            deployment.stop();
             snapshots.close();
             skips.close();
             shadows.stop();

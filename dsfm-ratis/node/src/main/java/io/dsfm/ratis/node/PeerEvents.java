@@ -5,6 +5,7 @@ import io.dsfm.ratis.node.coordination.FallbackMessages;
 import io.dsfm.ratis.node.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.coordination.Ticker;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
+import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.thread.Fatal;
 import java.io.IOException;
@@ -131,6 +132,9 @@ final class PeerEvents implements PeerListener {
 
     @Override
     public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+        if (JarProtocol.isRequest(body)) {
+            return parts.jarPeers.onRequest(body);
+        }
         if (PoisonProtocol.isRequest(body)) {
             return peers.poison.onRequest(from, body);
         }

@@ -18,8 +18,8 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public interface PeerNetwork extends AutoCloseable {
 
-    /** This build's support for idempotency keys: 0 is none, 1 is snapshot format 3, and 2 is format 4. */
-    int KEYS_VERSION = 2;
+    /** This build's support for idempotency keys: 0 is none, 1 is snapshot format 3, 2 is format 4, and 3 adds deployed jars. */
+    int KEYS_VERSION = 3;
 
     /** Sets what this node declares in the handshake, if the network has one. Called before {@link #start}. */
     default void introduce(Introduction node) {}

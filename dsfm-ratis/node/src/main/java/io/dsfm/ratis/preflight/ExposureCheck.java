@@ -1,6 +1,7 @@
 package io.dsfm.ratis.preflight;
 
 import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import java.net.InetAddress;
@@ -100,6 +101,30 @@ public final class ExposureCheck {
         return http != null
                 && nonLoopback(http).isEmpty()
                 && (tls == null || tls.permissions().isEmpty());
+    }
+
+    /** Whether every caller, and every peer, must prove who it is, and has only the rights that it was granted. */
+    public static boolean hasPermissions(NodeConfig config) {
+        NodeConfig.Tls tls = config.tls();
+        return tls != null && !tls.permissions().isEmpty();
+    }
+
+    /** Refuses a configuration in which anybody on the network could make the node run a jar. */
+    public static void requireSafeDeploy(NodeConfig config) throws ConfigException {
+        if (!config.network().deploy() || hasPermissions(config)) {
+            return;
+        }
+        NodeConfig.Member self = config.listening();
+        Api api = config.api();
+        List<HostPort> open = nonLoopback(self.raftAddress(), self.clientAddress(), api == null ? null : api.address());
+        if (!open.isEmpty()) {
+            throw new ConfigException(
+                    new ConfigException.Problem(
+                            "configuration",
+                            "deploy",
+                            "found 'on', so anyone who can connect to " + open + " could run code on this node",
+                            "'on' with 'permissions' that grant the right 'deploy', or on a node that listens only on loopback"));
+        }
     }
 
     private static List<HostPort> nonLoopback(@Nullable HostPort... addresses) {

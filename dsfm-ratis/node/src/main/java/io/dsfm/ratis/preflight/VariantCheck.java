@@ -14,6 +14,7 @@ import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +47,10 @@ public final class VariantCheck {
             int stored = DataDirectory.storedVersion(config, own);
             boolean isInstalled = full.stream().allMatch(provider -> executes(provider, stored))
                     || shadows.stream().anyMatch(provider -> executes(provider, stored));
-            return isInstalled ? stored : own;
+            // The jar is in the data directory, or will be fetched.
+            boolean isDeployed = config.network().deploy()
+                    && Files.isDirectory(config.dataDirectory().resolve("jars"));
+            return isInstalled || isDeployed ? stored : own;
         }
     }
 

@@ -43,6 +43,7 @@ public final class BackupCheck {
             subject = "a backup of group " + origin.group() + ", application " + origin.application() + ", version "
                     + origin.specificationVersion() + ", taken from " + origin.node() + " at "
                     + Instant.ofEpochMilli(header.takenMillis());
+            backup.jars(null).forEach(jar -> parts.add("jar: " + jar));
             if (header.hasSnapshot()) {
                 SnapshotHeader head = snapshot(backup);
                 parts.add("snapshot: through sequence " + head.sequence() + ", entry " + head.index() + ", at "

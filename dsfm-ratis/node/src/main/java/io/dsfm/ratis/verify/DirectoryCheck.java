@@ -11,6 +11,7 @@ import io.dsfm.ratis.node.log.SkipFile;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import io.dsfm.ratis.node.results.store.NewestResult;
 import io.dsfm.ratis.node.results.store.StoredResults;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.storage.DamagedLogException;
 import io.dsfm.ratis.raft.storage.StoredVote;
@@ -66,6 +67,7 @@ public final class DirectoryCheck {
                 SortedMap<Path, String> fingerprints = files.fingerprints();
                 DirectoryCheck check = new DirectoryCheck(identity, files);
                 check.run();
+                check.checkJars(directory);
                 List<Finding> lasting =
                         check.damage.stream().filter(before::contains).toList();
                 if (fingerprints.equals(files.fingerprints())) {
@@ -111,6 +113,17 @@ public final class DirectoryCheck {
     private static String describe(DataIdentity identity) {
         return "node " + identity.node() + " of group " + identity.group() + ", application " + identity.application()
                 + ", version " + identity.specificationVersion();
+    }
+
+    private void checkJars(Path directory) throws IOException {
+        for (StoredJar jar : StoredJar.in(directory)) {
+            parts.add("jar: " + jar.name());
+            if (!StoredJar.sha256(jar.file()).equals(jar.sha256())) {
+                damage.add(new Finding(
+                        jar.file() + " (SHA-256 mismatch)",
+                        "delete the file and restart the node, which fetches it again"));
+            }
+        }
     }
 
     private void run() throws IOException {

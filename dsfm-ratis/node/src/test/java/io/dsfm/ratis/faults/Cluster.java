@@ -2,6 +2,7 @@ package io.dsfm.ratis.faults;
 
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.Network;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.directory.FileTree;
@@ -44,6 +45,7 @@ final class Cluster implements AutoCloseable {
     private static final NodeConfig.Snapshots SNAPSHOTS = new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10);
 
     private final Path directory;
+    private final Network network;
     private final NodeConfig.Release release;
     private final NodeConfig.Timeouts timeouts;
     private final List<InstanceProfile> instances;
@@ -60,7 +62,8 @@ final class Cluster implements AutoCloseable {
     private record Setup(List<String> members, boolean isJoining) {}
 
     /** {@code flushPause} is how long entries stay in memory at release level {@code covered}. */
-    Cluster(Path directory, NodeConfig.Release release, Duration flushPause, boolean hasNextVersion) {
+    Cluster(Path directory, NodeConfig.Release release, Duration flushPause, Protocol protocol) {
+        this.network = Network.DEFAULT.withDeploy(protocol == Protocol.DEPLOY);
         this.directory = directory;
         this.release = release;
         NodeConfig.Timeouts usual = NodeConfig.Timeouts.DEFAULT;
@@ -73,12 +76,17 @@ final class Cluster implements AutoCloseable {
                 usual.replicationPause(),
                 flushPause);
         InstanceProfile first = InstanceProfile.of("v1");
-        this.instances =
-                hasNextVersion ? List.of(first, InstanceProfile.of("v2").asShadow()) : List.of(first);
+        this.instances = protocol == Protocol.ACTIVATE
+                ? List.of(first, InstanceProfile.of("v2").asShadow())
+                : List.of(first);
     }
 
     static Member member(String node) {
         return new Member(node, new HostPort(node, RAFT_PORT), new HostPort(node, CLIENT_PORT));
+    }
+
+    Path file(String name) {
+        return directory.resolve(name);
     }
 
     MemoryLinks links() {
@@ -120,7 +128,8 @@ final class Cluster implements AutoCloseable {
                         LIMITS,
                         SNAPSHOTS,
                         NodeConfig.SessionLimits.DEFAULT)
-                .withInstances(instances);
+                .withInstances(instances)
+                .with(network);
         Surroundings surroundings = new Surroundings(
                         hub.network(node, setup.members()), transport, Surroundings::machineNanos)
                 .withOnly(LIMITS);

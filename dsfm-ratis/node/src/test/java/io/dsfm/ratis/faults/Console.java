@@ -112,6 +112,7 @@ final class Console implements AutoCloseable {
                 case TRANSFERRED -> frame.getTransferred().getCorrelationId();
                 case MEMBER_CHANGED -> frame.getMemberChanged().getCorrelationId();
                 case ACTIVATED -> frame.getActivated().getCorrelationId();
+                case DEPLOY_REPLY -> frame.getDeployReply().getCorrelationId();
                 case REFUSAL -> frame.getRefusal().getCorrelationId();
                 default -> 0;
             };

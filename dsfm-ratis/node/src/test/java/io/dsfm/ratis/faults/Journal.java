@@ -12,10 +12,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
 
 /**
  * A list of numbers that inputs append to. A reply has the number, its place and the version that executed it, and a
@@ -60,6 +65,57 @@ final class Journal implements StateMachine {
         public StateMachine create() {
             return new Journal(specificationVersion);
         }
+    }
+
+    /** Version 2, for a jar. */
+    public static class Deployed implements StateMachineProvider {
+        @Override
+        public String application() {
+            return APPLICATION;
+        }
+
+        @Override
+        public String variant() {
+            return "v1";
+        }
+
+        @Override
+        public int specificationVersion() {
+            return 2;
+        }
+
+        @Override
+        public boolean readsSnapshotsOf(int otherVersion) {
+            return true;
+        }
+
+        @Override
+        public StateMachine create() {
+            return new Journal(2);
+        }
+    }
+
+    /** Another build of version 2, with other replies. */
+    public static final class Replaced extends Deployed {
+        @Override
+        public StateMachine create() {
+            return new Journal(0);
+        }
+    }
+
+    static Path jar(Path file, Class<? extends Deployed> provider) throws IOException {
+        try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(file))) {
+            for (Class<?> each : Journal.class.getNestMembers()) {
+                String name = each.getName().replace('.', '/') + ".class";
+                out.putNextEntry(new JarEntry(name));
+                try (InputStream in = each.getResourceAsStream("/" + name)) {
+                    in.transferTo(out);
+                }
+            }
+            out.putNextEntry(new JarEntry("META-INF/services/" + StateMachineProvider.class.getName()));
+            out.write(provider.getName().getBytes(StandardCharsets.UTF_8));
+        }
+        return file;
     }
 
     private Journal(int version) {

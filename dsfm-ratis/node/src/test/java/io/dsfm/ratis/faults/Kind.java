@@ -2,8 +2,10 @@ package io.dsfm.ratis.faults;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.peer.MemoryLinks.Part;
+import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.NodeFrame;
 import java.io.IOException;
@@ -24,6 +26,7 @@ enum Kind {
     JOIN_POLL,
     JOIN_REPLY,
     FALLBACK_POLL,
+    JAR_FETCH,
     SNAPSHOT_CHUNK,
     SNAPSHOT_END,
     OPEN_SESSION,
@@ -78,6 +81,9 @@ enum Kind {
 
     private static Kind ofPeer(Message message) throws IOException {
         byte[] body = message.body();
+        if (message.type() == PeerMessage.PROGRESS && message.part() == Part.REQUEST && JarProtocol.isRequest(body)) {
+            return JAR_FETCH;
+        }
         return switch (message.type()) {
             case REQUEST_VOTE -> RequestVoteRequestProto.parseFrom(body).getPreVote() ? PRE_VOTE : VOTE;
             case START_LEADER_ELECTION -> TIMEOUT_NOW;

@@ -1,14 +1,21 @@
 package io.dsfm.ratis.faults;
 
+import com.google.protobuf.ByteString;
 import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.proto.Activate;
 import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.DeployAction;
+import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.SnapshotRequest;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.TransferRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -103,15 +110,35 @@ final class Operator implements AutoCloseable {
                                 .setClientAddress(member.clientAddress().toString())));
     }
 
-    void activate(int version) {
+    void stage(String node, Path jar) throws IOException {
+        DeployRequest.Builder request = DeployRequest.newBuilder()
+                .setSha256(StoredJar.sha256(jar))
+                .setSizeBytes(Files.size(jar))
+                .setData(ByteString.copyFrom(Files.readAllBytes(jar)))
+                .setWithoutShadow(true);
+        for (DeployAction action : List.of(DeployAction.DEPLOY_UPLOAD, DeployAction.DEPLOY_STAGE)) {
+            require(
+                    action + " on " + node,
+                    () -> succeeds(console.ask(
+                            node,
+                            id -> ClientFrame.newBuilder()
+                                    .setDeploy(request.setAction(action).setCorrelationId(id)))));
+        }
+    }
+
+    /** Moves the leadership away from a node that lacks the jar. */
+    void activate(int version, long jar, String lacking) {
         repeat(
                 leader -> leader.getSpecificationVersion() == version,
-                leader -> console.ask(
-                        leader.getNode(),
-                        id -> ClientFrame.newBuilder()
-                                .setActivate(Activate.newBuilder()
-                                        .setCorrelationId(id)
-                                        .setVersion(version))));
+                leader -> leader.getNode().equals(lacking)
+                        ? transfer(leader, successor(leader))
+                        : console.ask(
+                                leader.getNode(),
+                                id -> ClientFrame.newBuilder()
+                                        .setActivate(Activate.newBuilder()
+                                                .setCorrelationId(id)
+                                                .setVersion(version)
+                                                .setJar(jar))));
     }
 
     void snapshot(String node) {

@@ -4,6 +4,7 @@ import static io.dsfm.ratis.faults.Kind.ACTIVATION;
 import static io.dsfm.ratis.faults.Kind.CONFIGURATION;
 import static io.dsfm.ratis.faults.Kind.FALLBACK_POLL;
 import static io.dsfm.ratis.faults.Kind.INPUTS;
+import static io.dsfm.ratis.faults.Kind.JAR_FETCH;
 import static io.dsfm.ratis.faults.Kind.JOINT;
 import static io.dsfm.ratis.faults.Kind.JOIN_POLL;
 import static io.dsfm.ratis.faults.Kind.JOIN_REPLY;
@@ -20,8 +21,10 @@ import static io.dsfm.ratis.faults.Kind.VOTE;
 import static io.dsfm.ratis.faults.Stage.NEW;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.jar.Fingerprint;
 import io.dsfm.ratis.peer.MemoryLinks.Cut;
 import io.dsfm.ratis.proto.Status;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -194,7 +197,22 @@ enum Protocol {
     ACTIVATE(1, 5, ACTIVATION) {
         @Override
         Runnable prepare(Stage stage) {
-            return () -> stage.operator.activate(2);
+            return () -> stage.operator.activate(2, 0, "");
+        }
+    },
+    /** Only a majority has the jar. The subject has staged another one, and must fetch the jar that the log names. */
+    DEPLOY(3, 3, ACTIVATION, JAR_FETCH) {
+        @Override
+        Runnable prepare(Stage stage) throws Exception {
+            stage.subject = stage.followers().get(0);
+            Path jar = Journal.jar(stage.cluster.file("right.jar"), Journal.Deployed.class);
+            stage.operator.stage(stage.subject, Journal.jar(stage.cluster.file("wrong.jar"), Journal.Replaced.class));
+            stage.operator.stage(stage.leader, jar);
+            stage.operator.stage(stage.followers().get(0), jar);
+            return () -> {
+                stage.operator.activate(2, Fingerprint.ofContent(jar), stage.subject);
+                stage.operator.until(stage.operator::isSettled);
+            };
         }
     },
     /** An input fails on every node after a while, and the nodes agree on its fallback. A write waits behind it. */

@@ -65,7 +65,7 @@ final class Trial {
                 directory,
                 test.release(),
                 test.fault() == Fault.KILL_SENDER_UNFLUSHED ? LONG_FLUSH_PAUSE : USUAL_FLUSH_PAUSE,
-                test.protocol() == Protocol.ACTIVATE);
+                test.protocol());
         List<String> failures = new ArrayList<>();
         Trial trial;
         try (Stage stage = new Stage(cluster, Stage.nodes(test.protocol().grows() ? 1 : test.voters()))) {

@@ -79,7 +79,10 @@ final class AccessGuardTest {
         for (ClientFrame frame : frames) {
             admit(EnumSet.of(needed));
             assertThat(guard.refusal(frame)).as("%s with %s", frame, needed).isNull();
-            admit(EnumSet.complementOf(EnumSet.of(needed)));
+            Right other = List.of(DIFFERENCES, TRY_VERSION, ACTIVATE).contains(frame) ? Right.DEPLOY : needed;
+            admit(EnumSet.of(other));
+            assertThat(guard.refusal(frame)).as("%s with %s", frame, other).isNull();
+            admit(EnumSet.complementOf(EnumSet.of(needed, other)));
             List<NodeFrame> refused = guard.refusal(frame);
             assertThat(refused).as("%s without %s", frame, needed).isNotNull();
             refused.forEach(answer -> assertThat(
@@ -98,6 +101,9 @@ final class AccessGuardTest {
         tables.getQueryBuilder().getTablesBuilder().setTable("accounts");
         assertNeeds(Right.INSPECT, MissingRight.MISSING_INSPECT, tables.build());
         assertNeeds(Right.FOLLOW, MissingRight.MISSING_FOLLOW, SUBSCRIBE);
+        ClientFrame.Builder deploy = ClientFrame.newBuilder();
+        deploy.getDeployBuilder().setCorrelationId(7);
+        assertNeeds(Right.DEPLOY, MissingRight.MISSING_DEPLOY, deploy.build());
         assertNeeds(
                 Right.ADMINISTER,
                 MissingRight.MISSING_ADMINISTER,

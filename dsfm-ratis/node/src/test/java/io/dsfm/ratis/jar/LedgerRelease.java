@@ -24,7 +24,7 @@ public final class LedgerRelease {
                 @Override public int specificationVersion() { return @VERSION@; }
                 @Override public int minSpecificationVersion() { return "@RULES@".contains("both") ? 1 : @VERSION@; }
                 @Override public boolean canDowngradeTo(int earlier) { return "@RULES@".contains("back"); }
-                @Override public boolean readsSnapshotsOf(int other) { return other == @VERSION@ - 1; }
+                @Override public boolean readsSnapshotsOf(int other) { return other == @VERSION@ - 1 || "@RULES@".contains("any"); }
                 @Override public StateMachine create() { return new Ledger(); }
 
                 @Override
@@ -90,6 +90,9 @@ public final class LedgerRelease {
 
                 Ledger() {
                     made++;
+                    if (RULES.contains("stillborn")) {
+                        throw new IllegalStateException("injected");
+                    }
                 }
 
                 @Override
@@ -217,7 +220,8 @@ public final class LedgerRelease {
      *
      * @param rules words: {@code wrong} counts the input {@code odd} twice, {@code throws} throws at {@code throw}, {@code
      *     hangs} does not return from {@code hang}, {@code greedy} runs out of memory at {@code grow}, and {@code unable}
-     *     restores no snapshot. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists
+     *     restores no snapshot. {@code any} reads the snapshots of any version, and {@code stillborn} has a constructor that
+     *     throws. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists
      */
     public static Path make(Path jar, String rules) {
         return make(jar, 1, rules);

@@ -162,7 +162,7 @@ final class BackupReplay implements AutoCloseable {
         return new RestoreException(
                 Kind.NOT_THERE,
                 "part of the backup needs version " + e.version()
-                        + " of the application, which is not installed; add a build of it to 'variants' in the configuration",
+                        + " of the application, which is not installed; add a build of it to 'variants' in the configuration, or set 'deploy: on' if it was deployed",
                 e);
     }
 

@@ -11,6 +11,7 @@ import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.directory.RestoredDirectory;
+import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.node.backup.format.BackupReader;
@@ -19,6 +20,7 @@ import io.dsfm.ratis.node.join.JoinStateFile;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import io.dsfm.statemachine.Digest64;
@@ -27,10 +29,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Creates the data directory for one node of a new group from a backup. Restoring the same backup on every node gives
@@ -91,9 +94,8 @@ public final class Restore {
         } catch (DamagedBackupException e) {
             throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
         }
-        requireCompatible(backup.header().origin());
         try (RestoredDirectory directory = RestoredDirectory.begin(config);
-                BackupReplay replay = new BackupReplay(backup, provider, others, until)) {
+                BackupReplay replay = replay(backup, name)) {
             Replica replica;
             try {
                 replica = replay.run();
@@ -120,15 +122,35 @@ public final class Restore {
         }
     }
 
-    private void requireCompatible(Origin origin) throws ConfigException {
+    /** Stores the backup's jars if the node may run them, and prepares the replay. */
+    private BackupReplay replay(BackupReader backup, Path name)
+            throws IOException, ConfigException, DamagedDataException {
+        Path folder = config.dataDirectory().resolve(StoredJar.FOLDER);
+        try {
+            for (String jar : config.network().deploy() ? backup.jars(folder) : Set.<String>of()) {
+                DurableFile.force(folder.resolve(jar));
+                DurableFile.force(folder);
+            }
+        } catch (DamagedBackupException e) {
+            throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
+        }
+        List<StateMachineProvider> builds = new ArrayList<>(List.of(provider));
+        builds.addAll(others);
+        builds.addAll(StoredJar.providers(config.dataDirectory(), config.application(), provider.variant()));
+        builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
+        requireCompatible(backup.header().origin(), builds);
+        return new BackupReplay(backup, builds.get(0), builds, until);
+    }
+
+    private void requireCompatible(Origin origin, List<StateMachineProvider> builds) throws ConfigException {
         if (!origin.application().equals(config.application())
-                || Stream.concat(Stream.of(provider), others.stream())
-                        .noneMatch(build -> Builds.executes(build, origin.specificationVersion()))) {
+                || builds.stream().noneMatch(build -> Builds.executes(build, origin.specificationVersion()))) {
             throw new ConfigException(new Problem(
                     where,
                     "application",
                     "found '" + config.application() + "', version " + provider.specificationVersion(),
-                    "that of the backup: '" + origin.application() + "', version " + origin.specificationVersion()));
+                    "that of the backup: '" + origin.application() + "', version " + origin.specificationVersion()
+                            + "; a deployed version needs 'deploy: on'"));
         }
         if (origin.group().equals(config.group())) {
             throw new ConfigException(new Problem(

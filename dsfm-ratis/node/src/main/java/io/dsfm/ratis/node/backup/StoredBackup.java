@@ -9,6 +9,7 @@ import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.node.backup.format.BackupWriter;
 import io.dsfm.ratis.node.log.SkipFile;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
@@ -52,7 +53,10 @@ public final class StoredBackup {
                             new SecureRandom().nextLong(),
                             System.currentTimeMillis(),
                             version == Versions.ANY ? origin : origin.with(version),
-                            snapshotBytes));
+                            snapshotBytes),
+                    StoredJar.in(group.storage().resolve("..")).stream()
+                            .map(StoredJar::file)
+                            .toList());
             if (snapshot != null) {
                 writer.snapshot(snapshot, snapshotBytes);
             }

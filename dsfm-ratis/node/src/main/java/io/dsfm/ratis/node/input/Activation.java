@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
  * @param askedNanos the time of the request
  * @param committed completes with the entry's index
  */
-record Activation(int version, long askedNanos, CompletableFuture<Long> committed) {
+record Activation(int version, long jar, long askedNanos, CompletableFuture<Long> committed) {
 
     /** Short, because client inputs are blocked while the change waits. */
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    Activation(int version, long askedNanos) {
-        this(version, askedNanos, new CompletableFuture<>());
+    Activation(int version, long jar, long askedNanos) {
+        this(version, jar, askedNanos, new CompletableFuture<>());
     }
 
     boolean isOverdue(long nowNanos) {

@@ -153,8 +153,8 @@ public final class InputPath {
      *
      * @return the entry's index once it is committed; fails if it was not appended or its outcome is unknown
      */
-    public CompletableFuture<Long> activate(int version) {
-        CompletableFuture<Long> committed = versions.request(version);
+    public CompletableFuture<Long> activate(int version, long jar) {
+        CompletableFuture<Long> committed = versions.request(version, jar);
         duty.signal();
         return committed;
     }

@@ -41,8 +41,8 @@ final class VersionBarrier {
     }
 
     /** Requests a change; see {@link InputPath#activate}. */
-    CompletableFuture<Long> request(int version) {
-        Activation activation = new Activation(version, nanoClock.getAsLong());
+    CompletableFuture<Long> request(int version, long jar) {
+        Activation activation = new Activation(version, jar, nanoClock.getAsLong());
         return requested.compareAndSet(null, activation)
                 ? activation.committed()
                 : CompletableFuture.failedFuture(new IllegalStateException("another version change is in progress"));
@@ -66,7 +66,7 @@ final class VersionBarrier {
         Activation activation = Objects.requireNonNull(requested.get());
         Progress caughtUp = execution.executedAll();
         if (caughtUp != null) {
-            append.apply(new Input.Activate(caughtUp.version(), activation.version()))
+            append.apply(new Input.Activate(caughtUp.version(), activation.version(), activation.jar()))
                     .thenAccept(activation::onAppended);
             isOutcomeUnmarked = true;
         } else if (activation.isOverdue(nanoClock.getAsLong())) {

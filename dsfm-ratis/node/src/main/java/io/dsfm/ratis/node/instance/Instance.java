@@ -279,8 +279,8 @@ public final class Instance implements Runnable {
         replica = store.create(); // for the tasks that run before the rebuild
     }
 
-    /** Lets an instance that an input has stopped rebuild from a snapshot before that input. */
-    void allowAnySnapshot() {
+    /** Lets an instance that an input or a missing version has stopped rebuild from an earlier snapshot. */
+    public void allowAnySnapshot() {
         CompletableFuture<?> unused = execute(stopped ->
                 state() == InstanceState.STOPPED && faults.missingVersion() == 0 && quarantine.stop(Quarantine.SOUND));
     }

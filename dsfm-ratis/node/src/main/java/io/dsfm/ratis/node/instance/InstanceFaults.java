@@ -73,6 +73,10 @@ public final class InstanceFaults {
                 instance.progress().index());
     }
 
+    public void onVersionInstalled() {
+        missingVersion = 0;
+    }
+
     void onRebuilding() {
         storageFault = null;
     }

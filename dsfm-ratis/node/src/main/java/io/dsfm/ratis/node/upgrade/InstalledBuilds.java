@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.upgrade;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.upgrade.version.Builds;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>The instance keeps its process options, unless the old or the new build is an external program, which can run only
  * itself.
  *
- * <p>Threading: immutable.
+ * <p>Threading: any thread.
  */
 public final class InstalledBuilds {
 
@@ -41,10 +44,13 @@ public final class InstalledBuilds {
     private final Map<Integer, List<Build>> others = new LinkedHashMap<>();
     private final List<List<Build>> ofInstances = new ArrayList<>();
     private final int version;
+    private final JarStore stored;
+    private volatile Supplier<DeployedJars> jars = () -> DeployedJars.NONE;
 
     /** Pairs the configured instances with their providers; {@code version} is the version of the node's data. */
     public InstalledBuilds(NodeConfig config, VariantCheck.Chosen chosen, int version) {
         this.version = version;
+        this.stored = new JarStore(config);
         List<InstanceProfile> instances = config.fullInstances();
         for (int i = 0; i < instances.size(); i++) {
             full.add(new Build(instances.get(i), chosen.full().get(i)));
@@ -66,13 +72,31 @@ public final class InstalledBuilds {
         }
     }
 
+    public JarStore stored() {
+        return stored;
+    }
+
+    void follow(Supplier<DeployedJars> named) {
+        jars = named;
+    }
+
+    /** The jars that the log names. */
+    public DeployedJars jars() {
+        return jars.get();
+    }
+
+    List<Build> configured() {
+        return full;
+    }
+
     /** The version of the node's data. */
     public int version() {
         return version;
     }
 
     public boolean hasSeveralVersions() {
-        return !others.isEmpty()
+        return stored.isEnabled()
+                || !others.isEmpty()
                 || full.stream().allMatch(build -> build.provider().minSpecificationVersion() < build.version());
     }
 
@@ -95,9 +119,12 @@ public final class InstalledBuilds {
         return full.size();
     }
 
-    /** The builds that an instance can run: its configured build, then one for each other version of the shadows. */
+    /** The builds that an instance can run: its own, one for each other version of the shadows, and the stored jars. */
     public List<Build> of(int instance) {
-        return ofInstances.get(instance);
+        return Stream.concat(
+                        ofInstances.get(instance).stream(),
+                        stored.all().stream().map(jar -> jar.builds().get(instance)))
+                .toList();
     }
 
     /**
@@ -117,11 +144,16 @@ public final class InstalledBuilds {
     }
 
     /** The providers that instances can run for a version. */
-    List<StateMachineProvider> providers(int executed) {
-        return ofInstances.stream()
+    public List<StateMachineProvider> providers(int executed) {
+        return providers(executed, jars());
+    }
+
+    private List<StateMachineProvider> providers(int executed, DeployedJars named) {
+        return IntStream.range(0, instances())
+                .mapToObj(this::of)
                 .flatMap(List::stream)
                 .map(Build::provider)
-                .filter(provider -> Builds.executes(provider, executed))
+                .filter(provider -> Builds.executes(provider, executed) && Builds.isAdmitted(provider, named))
                 .toList();
     }
 
@@ -136,8 +168,8 @@ public final class InstalledBuilds {
     }
 
     /** How the builds of a version differ from an earlier schema. */
-    List<SchemaChange> changes(byte[] earlierSchema, int later) {
-        return providers(later).stream()
+    List<SchemaChange> changes(byte[] earlierSchema, int later, DeployedJars named) {
+        return providers(later, named).stream()
                 .filter(provider -> earlierSchema.length > 0)
                 .flatMap(provider -> provider.changesFrom(earlierSchema).stream())
                 .distinct()

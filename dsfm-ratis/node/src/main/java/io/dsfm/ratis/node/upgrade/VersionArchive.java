@@ -15,10 +15,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
@@ -48,7 +48,9 @@ public final class VersionArchive {
     private final InstalledBuilds builds;
     private final long startSnapshotIndex;
     private final VersionSpans spans;
-    private final Map<Integer, VersionSchema> installed = new HashMap<>();
+    /** By version and deployed jar. */
+    private final Map<Map.Entry<Integer, Long>, VersionSchema> installed = new ConcurrentHashMap<>();
+
     private final Map<Integer, VersionSchema> recorded = new ConcurrentSkipListMap<>();
 
     /** The versions whose jars an earlier run has recorded. */
@@ -69,15 +71,24 @@ public final class VersionArchive {
                 .filter(schema -> schema.getFingerprint() != DOUBTFUL)
                 .map(VersionSchema::getVersion)
                 .collect(Collectors.toSet());
-        for (int version : builds.versions()) { // now, because a build may overwrite the jars later
-            installed.put(
-                    version,
-                    VersionSchema.newBuilder()
-                            .setVersion(version)
-                            .setSchema(ByteString.copyFrom(builds.schema(version)))
-                            .setFingerprint(Fingerprint.of(builds.providers(version)))
-                            .build());
-        }
+        builds.versions().forEach(this::installed); // now, because a build may overwrite the jars later
+    }
+
+    private @Nullable VersionSchema installed(int version) {
+        return installed.computeIfAbsent(
+                Map.entry(version, builds.jars().jarOf(version)),
+                key -> builds.providers(version).isEmpty()
+                        ? null
+                        : VersionSchema.newBuilder()
+                                .setVersion(version)
+                                .setSchema(ByteString.copyFrom(builds.schema(version)))
+                                .setFingerprint(Fingerprint.of(builds.providers(version)))
+                                .build());
+    }
+
+    /** Whether this node remembers that the version has executed inputs. */
+    boolean hasRun(int version) {
+        return recorded.containsKey(version);
     }
 
     /** Reads the file in a data directory. The result is empty if there is no intact one. */
@@ -119,7 +130,7 @@ public final class VersionArchive {
             }
             LOG.info("the jar of version {} has changed since this node wrote its data", version);
             List<SchemaChange> changes =
-                    builds.changes(recorded.get(version).getSchema().toByteArray(), version);
+                    builds.changes(recorded.get(version).getSchema().toByteArray(), version, builds.jars());
             List<String> conflicts = descriptions(changes, Impact.INCOMPATIBLE);
             if (!conflicts.isEmpty() && (startSnapshotIndex == 0 || version != builds.version())) {
                 return "the log is intact, but the jar of version " + version
@@ -142,8 +153,10 @@ public final class VersionArchive {
 
     private boolean hasChanged(int version) {
         return pinned.contains(version)
-                && installed.containsKey(version)
-                && !recorded.get(version).equals(installed.get(version));
+                && builds.stored().all().stream()
+                        .noneMatch(jar -> jar.version() == version && jar.file().isDeployed())
+                && installed(version) != null
+                && !recorded.get(version).equals(installed(version));
     }
 
     /** Returns a likely cause for outputs that differ from the logged ones, or an empty string. */
@@ -171,13 +184,13 @@ public final class VersionArchive {
     public @Nullable VersionSchema schemaOf(int version, int active) {
         // A shadow's jar may have been rebuilt since its version last ran.
         boolean isInUse = version == active || spans.executed().contains(version);
-        return (isInUse && installed.containsKey(version) ? installed : recorded).get(version);
+        return isInUse && installed(version) != null ? installed(version) : recorded.get(version);
     }
 
     /** Writes the file if anything is new. A changed jar is recorded only once there is a newer snapshot. */
     synchronized void save(long snapshotIndex, boolean hasDiverged) {
         for (int version : spans.executed()) {
-            VersionSchema build = installed.get(version);
+            VersionSchema build = installed(version);
             if (build != null && (!pinned.contains(version) || (!hasDiverged && snapshotIndex > startSnapshotIndex))) {
                 recorded.put(
                         version,

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.upgrade;
 
+import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.gateway.RefusedException;
@@ -79,6 +81,7 @@ public final class VersionChange implements Runnable {
         this.archive = archive;
         this.builds = builds;
         this.directory = directory;
+        builds.follow(() -> VersionedReplicas.of(execution.mostAdvanced()).jars());
     }
 
     /** The version that this node runs. */
@@ -103,7 +106,7 @@ public final class VersionChange implements Runnable {
             if (instance.faults().missingVersion() != 0) {
                 return "the log continues with application version "
                         + instance.faults().missingVersion()
-                        + ", which this node does not have: add a build of it to 'variants' and restart the node."
+                        + ", which this node does not have: " + remedy(instance)
                         + " Until then the node stores the log but executes nothing after index "
                         + instance.progress().index();
             }
@@ -111,11 +114,26 @@ public final class VersionChange implements Runnable {
         return "";
     }
 
+    private String remedy(Instance instance) {
+        if (VersionedReplicas.of(instance).jars().jarOf(instance.faults().missingVersion())
+                == DeployedJars.CONFIGURED) {
+            return "add a build of it to 'variants' and restart the node.";
+        }
+        return builds.stored().isEnabled()
+                ? "it is fetching the deployed jar from the other nodes."
+                : "restart the node with 'deploy: on', or with the deployed jar in 'variants' (a changed jar does not count).";
+    }
+
+    /** The jars that the log would name after an activation. */
+    private DeployedJars jarsAfter(int version, long jar) {
+        return builds.jars().after(new Input.Activate(version(), version, jar), 0);
+    }
+
     /**
      * The dry run: the instances try the version one after another, each on a copy of its state. It first gives the
      * shadows of that version time to compare their first input.
      */
-    public CompletableFuture<VersionTried> tryOut(int version, boolean keepStandby, Shadows shadows) {
+    public CompletableFuture<VersionTried> tryOut(int version, long jar, boolean keepStandby, Shadows shadows) {
         // A result can be released a few milliseconds before Ratis reports its commit.
         long index = Math.max(
                 execution.feed().committed().index(),
@@ -126,7 +144,7 @@ public final class VersionChange implements Runnable {
                         || shadows.agents().stream()
                                 .noneMatch(agent -> agent.provider().specificationVersion() == version
                                         && agent.isAboutToCompare(index)))
-                .thenCompose(ready -> tryOutNow(version, keepStandby, shadows));
+                .thenCompose(ready -> tryOutNow(version, jar, keepStandby, shadows));
     }
 
     private static CompletableFuture<Void> when(BooleanSupplier condition) {
@@ -137,8 +155,9 @@ public final class VersionChange implements Runnable {
                         .thenCompose(later -> when(condition));
     }
 
-    private CompletableFuture<VersionTried> tryOutNow(int version, boolean keepStandby, Shadows shadows) {
-        VersionTried.Builder tried = VersionTried.newBuilder().setPresentVersion(version());
+    private CompletableFuture<VersionTried> tryOutNow(int version, long jar, boolean keepStandby, Shadows shadows) {
+        VersionTried.Builder tried =
+                VersionTried.newBuilder().setPresentVersion(version()).setJar(jar);
         if (version() == version) {
             return CompletableFuture.completedFuture(tried.build());
         }
@@ -149,12 +168,13 @@ public final class VersionChange implements Runnable {
                         .setLeftOut(Math.max(tried.getLeftOut(), found.getLeftOut()));
                 if (!found.getTrouble().isEmpty()) {
                     tried.setTrouble(found.getLater() + ": " + found.getTrouble());
-                } else if (found.getCompared() == 0) {
+                } else if (found.getCompared() == 0 && !shadows.isDeployedIdle()) {
                     tried.setTrouble(found.getLater() + " has compared no input yet");
                 }
             }
         }
-        VersionTrial.Request request = new VersionTrial.Request(version, keepStandby, execution.feed(), directory);
+        VersionTrial.Request request =
+                new VersionTrial.Request(version, jarsAfter(version, jar), keepStandby, execution.feed(), directory);
         List<List<String>> stateWarnings = new ArrayList<>();
         CompletableFuture<?> all = CompletableFuture.completedFuture(null);
         for (Instance instance : execution.instances()) {
@@ -170,7 +190,8 @@ public final class VersionChange implements Runnable {
 
     /** Adds what the version means for clients. {@code stateWarnings} has an element for each trial that saw a state. */
     private void addChanges(VersionTried.Builder tried, int version, List<List<String>> stateWarnings) {
-        List<SchemaChange> changes = builds.changes(builds.schema(tried.getPresentVersion()), version);
+        List<SchemaChange> changes =
+                builds.changes(builds.schema(tried.getPresentVersion()), version, jarsAfter(version, tried.getJar()));
         tried.addAllBreakingChanges(VersionArchive.descriptions(changes, Impact.BREAKING))
                 .addAllWarnings(VersionArchive.descriptions(changes, Impact.NOTICE))
                 .addAllWarnings(
@@ -246,17 +267,17 @@ public final class VersionChange implements Runnable {
      *
      * @return the outcome; the group keeps its version if the new one rejects the state at the activation entry
      */
-    public CompletableFuture<Activated> activate(int version, InputPath path) {
+    public CompletableFuture<Activated> activate(int version, long jar, InputPath path) {
         int before = version();
         if (before == version) {
             return CompletableFuture.failedFuture(refused("the group already runs version " + version));
         }
         if (execution.instances().stream()
-                .anyMatch(instance -> !VersionedReplicas.of(instance).has(version))) {
+                .anyMatch(instance -> !VersionedReplicas.of(instance).has(version, jarsAfter(version, jar)))) {
             return CompletableFuture.failedFuture(refused("the leader does not have version " + version
                     + ", or that version cannot read the state of version " + before));
         }
-        return path.activate(version)
+        return path.activate(version, jar)
                 .thenCompose(index -> {
                     Instance instance = execution.mostAdvanced();
                     return instance.execute(index, replica -> {
@@ -264,6 +285,9 @@ public final class VersionChange implements Runnable {
                                 .setFromVersion(before)
                                 .setVersion(replica.version())
                                 .setIndex(index);
+                        if (VersionedReplicas.of(instance).jars().conflicts(version, jar)) {
+                            throw refused("another jar was activated as version " + version + " first");
+                        }
                         return replica.version() == version
                                 ? done.setConversionNanos(
                                                 VersionedReplicas.of(instance).conversionNanos())

@@ -274,7 +274,7 @@ final class InputPathTest implements LogWriter {
         offer(path, input(1));
         assertThat(path.doWork()).as("no input comes before it").isFalse();
 
-        path.activate(3);
+        path.activate(3, 0);
         assertThat(path.doWork()).as("the change waits").isFalse();
 
         level = progress(lastIndex, 1);
@@ -289,7 +289,7 @@ final class InputPathTest implements LogWriter {
         level = progress(lastIndex, 1);
         offer(path, input(1));
         assertThat(path.doWork()).isTrue();
-        path.activate(3);
+        path.activate(3, 0);
         assertThat(path.doWork()).isTrue();
         level = null;
         offer(path, input(2));

@@ -6,6 +6,11 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +41,7 @@ public final class BackupReader {
     private long entries;
     private boolean isEnded;
     private boolean isBroken;
+    private boolean hasUnreadJars;
 
     /** Whether a stream starts with the magic number. Consumes up to {@link #MARK_BYTES} bytes. */
     public static boolean isBackup(InputStream stream) throws IOException {
@@ -57,12 +63,13 @@ public final class BackupReader {
         snapshot = new SnapshotStream(Math.max(0, header.snapshotBytes()));
     }
 
-    private static BackupHeader readHeader(byte[] content) throws IOException {
+    private BackupHeader readHeader(byte[] content) throws IOException {
         DataInputStream fields = new DataInputStream(new ByteArrayInputStream(content));
         int format = fields.readInt();
-        if (format != BackupWriter.FORMAT) {
+        hasUnreadJars = format == BackupWriter.FORMAT_WITH_JARS;
+        if (format != BackupWriter.FORMAT && !hasUnreadJars) {
             throw new DamagedBackupException("it was written by a newer version of this program: format=" + format
-                    + ", accepted: " + BackupWriter.FORMAT);
+                    + ", accepted: 1 to " + BackupWriter.FORMAT_WITH_JARS);
         }
         long id = fields.readLong();
         long takenMillis = fields.readLong();
@@ -73,6 +80,35 @@ public final class BackupReader {
 
     public BackupHeader header() {
         return header;
+    }
+
+    /**
+     * Reads the application's jars, and returns their names. They are skipped unless this is the first call.
+     *
+     * @param folder a new directory for them, or null to verify them only
+     */
+    public Set<String> jars(@Nullable Path folder) throws IOException {
+        if (!hasUnreadJars) {
+            return Set.of();
+        }
+        hasUnreadJars = false;
+        Set<String> names = new LinkedHashSet<>();
+        for (byte[] chunk = content(RecordKind.JAR); chunk.length > 0; chunk = content(RecordKind.JAR)) {
+            DataInputStream fields = new DataInputStream(new ByteArrayInputStream(chunk));
+            String name = fields.readUTF();
+            if (!name.matches("[\\w-]+\\.jar")) {
+                throw damaged("invalid name of a jar");
+            }
+            names.add(name);
+            if (folder != null) {
+                Files.write(
+                        Files.createDirectories(folder).resolve(name),
+                        fields.readAllBytes(),
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND);
+            }
+        }
+        return names;
     }
 
     /** Returns the snapshot file, which is empty if there is none. Read it to its end before calling {@link #next}. */
@@ -122,6 +158,7 @@ public final class BackupReader {
     private record Content(RecordKind kind, byte[] bytes) {}
 
     private Content record() throws IOException {
+        jars(null);
         isBroken = true; // reset on success
         try {
             DataInputStream head = new DataInputStream(new ByteArrayInputStream(read(1 + Integer.BYTES)));

@@ -6,6 +6,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -19,6 +22,7 @@ public final class BackupWriter {
 
     static final long MAGIC = 0x4453464d_424b5550L;
     static final int FORMAT = 1;
+    static final int FORMAT_WITH_JARS = 2;
 
     private static final int CHUNK_BYTES = 64 << 10;
 
@@ -28,11 +32,16 @@ public final class BackupWriter {
 
     /** Writes the header. This class never flushes or closes {@code out}. */
     public BackupWriter(OutputStream out, BackupHeader header) throws IOException {
+        this(out, header, List.of());
+    }
+
+    /** Writes the header and the application's jars. */
+    public BackupWriter(OutputStream out, BackupHeader header, List<Path> jars) throws IOException {
         this.out = out;
         write(ByteBuffer.allocate(Long.BYTES).putLong(MAGIC).array());
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         DataOutputStream fields = new DataOutputStream(content);
-        fields.writeInt(FORMAT);
+        fields.writeInt(jars.isEmpty() ? FORMAT : FORMAT_WITH_JARS);
         fields.writeLong(header.id());
         fields.writeLong(header.takenMillis());
         fields.writeUTF(header.origin().group());
@@ -42,6 +51,19 @@ public final class BackupWriter {
         fields.writeInt(header.origin().specificationVersion());
         fields.writeLong(header.snapshotBytes());
         record(RecordKind.HEADER, content.toByteArray());
+        for (Path jar : jars) {
+            try (InputStream in = Files.newInputStream(jar)) {
+                for (byte[] chunk = in.readNBytes(CHUNK_BYTES); chunk.length > 0; chunk = in.readNBytes(CHUNK_BYTES)) {
+                    content.reset();
+                    fields.writeUTF(String.valueOf(jar.getFileName()));
+                    fields.write(chunk);
+                    record(RecordKind.JAR, content.toByteArray());
+                }
+            }
+        }
+        if (!jars.isEmpty()) {
+            record(RecordKind.JAR, new byte[0]);
+        }
     }
 
     /** Copies {@code bytes} bytes of the snapshot file, which must be the size given in the header. */

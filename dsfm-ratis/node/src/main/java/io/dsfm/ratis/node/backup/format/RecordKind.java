@@ -6,6 +6,8 @@ import org.jspecify.annotations.Nullable;
 enum RecordKind {
     /** A {@link BackupHeader}. */
     HEADER(1),
+    /** A stored jar's file name, and a chunk of it. An empty record ends the jars. */
+    JAR(5),
     /** A chunk of the snapshot file. */
     SNAPSHOT(2),
     /** A {@link BackupEntry}. */

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.upgrade.replica;
 
 import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
@@ -94,7 +95,7 @@ public final class VersionTrial {
      * @param shouldKeep whether a standby or a prepared machine stays for the activation
      * @param scratch a directory with room for a snapshot
      */
-    public record Request(int version, boolean shouldKeep, EntryFeed feed, Path scratch) {}
+    public record Request(int version, DeployedJars jars, boolean shouldKeep, EntryFeed feed, Path scratch) {}
 
     /**
      * A successful trial.
@@ -454,5 +455,9 @@ public final class VersionTrial {
         } finally {
             executing.unlock();
         }
+    }
+
+    Build target() {
+        return target;
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.upgrade.replica;
 
+import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
@@ -23,11 +24,14 @@ import io.dsfm.statemachine.Transferable.Takeover;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +53,10 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     private static final Logger LOG = LoggerFactory.getLogger(VersionedReplicas.class);
 
-    private final List<BuildStore> builds;
+    private volatile List<BuildStore> builds;
+    private volatile DeployedJars jars = DeployedJars.NONE;
+    /** In a trial's copy, the build that runs although the log does not name it yet. */
+    private @Nullable Build onTrial;
     /** The build that last ran each version. */
     private final Map<Integer, BuildStore> ran = new ConcurrentHashMap<>();
 
@@ -99,9 +106,57 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         this.maker = maker;
         this.snapshots = snapshots;
         this.first = version;
-        this.current = version;
+        this.current = isInstalled(version) ? version : builds.get(0).version();
         this.outputBytesMax = outputBytesMax;
         this.digests = digests;
+    }
+
+    private boolean isInstalled(int version) {
+        return builds.stream().anyMatch(build -> Builds.executes(build.provider(), version));
+    }
+
+    /** Replaces the builds. The running build stays in any case. */
+    public synchronized void install(List<Build> next) {
+        Map<Build, BuildStore> old = new HashMap<>();
+        builds.forEach(store -> old.put(store.build(), store));
+        builds = Stream.concat(next.stream(), Stream.of(build()))
+                .distinct()
+                .map(build ->
+                        old.containsKey(build) ? old.remove(build) : new BuildStore(build, maker, () -> onLost.run()))
+                .toList();
+        ran.values().removeAll(old.values());
+        old.values().forEach(BuildStore::dispose);
+    }
+
+    /** Returns the jars that the log names, as far as the instance has executed it. */
+    public DeployedJars jars() {
+        return jars;
+    }
+
+    @Override
+    public void onJars(DeployedJars deployed) {
+        jars = deployed;
+    }
+
+    @Override
+    public boolean hasWrongJar(int version) {
+        return !admitted(jars).contains(of(version));
+    }
+
+    private List<BuildStore> admitted(DeployedJars named) {
+        return builds.stream()
+                .filter(each -> each.build().equals(onTrial) || Builds.isAdmitted(each.provider(), named))
+                .toList();
+    }
+
+    private Optional<BuildStore> admitted(int version) {
+        return admitted(jars).stream()
+                .filter(each -> Builds.executes(each.provider(), version))
+                .findFirst();
+    }
+
+    public boolean canExecute(int version) {
+        return admitted(version).isPresent();
     }
 
     /** Starts the host process, if the current build has one, without waiting for it. */
@@ -115,7 +170,11 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
                 .map(BuildStore::build)
                 .sorted(Comparator.comparing(build -> !build.equals(preferred)))
                 .toList();
-        return new VersionedReplicas(order, first, maker, snapshots, outputBytesMax, StateDigests.NONE);
+        VersionedReplicas copy =
+                new VersionedReplicas(order, first, maker, snapshots, outputBytesMax, StateDigests.NONE);
+        copy.jars = jars;
+        copy.onTrial = preferred;
+        return copy;
     }
 
     BuildStore of(int version) {
@@ -123,9 +182,10 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         if (known != null) {
             return known;
         }
+        // Any build will do for the empty machine that waits for a snapshot, which then names the jar.
         return ran.computeIfAbsent(
                 version,
-                key -> builds.stream()
+                key -> Stream.concat(admitted(jars).stream(), builds.stream())
                         .filter(build -> Builds.executes(build.provider(), version))
                         .findFirst()
                         .orElseThrow(() -> new VersionException(version)));
@@ -148,9 +208,10 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
      * @throws VersionException if the version is not installed
      * @throws IOException if no build of it accepts the state of version {@code from}
      */
-    BuildStore successor(int from, int to) throws IOException {
-        BuildStore next =
-                canSwitchInPlace(from, to) ? of(from) : Builds.successor(builds, BuildStore::provider, from, to);
+    private BuildStore successor(int from, int to, DeployedJars named) throws IOException {
+        BuildStore next = canSwitchInPlace(from, to, named)
+                ? of(from)
+                : Builds.successor(admitted(named), BuildStore::provider, from, to);
         if (next == null) {
             throw new VersionException(to);
         }
@@ -163,7 +224,8 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     public Replica create() {
         closeLatest(); // first, so that two states never compete for memory
         int version = current;
-        Replica replica = new Replica(create(version), version, this, outputBytesMax, snapshots.newKeyFile());
+        Replica replica =
+                new Replica(of(version).machine(version), version, this, outputBytesMax, snapshots.newKeyFile());
         replica.digests(digests);
         latest = replica;
         return replica;
@@ -199,8 +261,11 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     Replica restore(long index, UnaryOperator<InputStream> filter) throws IOException {
         SnapshotName newest = snapshots.newestThrough(index);
         int version = newest == null ? first : SnapshotFile.versionOf(newest.file());
-        of(version); // throws if it is not installed
-        current = version;
+        if (isInstalled(version)) {
+            current = version;
+        } else if (newest == null) { // a snapshot throws too, but first names the jar to fetch
+            throw new VersionException(version);
+        }
         Replica replica = create();
         if (newest != null) {
             SnapshotFile.read(
@@ -213,12 +278,22 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public StateMachine create(int version) {
+        if (hasWrongJar(version)) {
+            BuildStore wrong = of(version);
+            ran.put(version, admitted(version).orElseThrow(() -> new VersionException(version)));
+            wrong.dispose();
+        }
         return of(version).machine(version);
     }
 
     @Override
     public boolean canSwitchInPlace(int from, int to) {
-        return Builds.switchesInPlace(of(from).provider(), from, to);
+        return canSwitchInPlace(from, to, jars);
+    }
+
+    private boolean canSwitchInPlace(int from, int to, DeployedJars named) {
+        return Builds.switchesInPlace(of(from).provider(), from, to)
+                && admitted(named).contains(of(from));
     }
 
     @Override
@@ -233,6 +308,11 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     @Override
     public @Nullable StateMachine takeStandby(int to, EntryId activation, long chainDigest) {
         VersionTrial last = trial.getAndSet(null);
+        if (last != null
+                && !admitted(jars).stream().map(BuildStore::build).toList().contains(last.target())) {
+            last.end(); // the trial was for another jar
+            last = null;
+        }
         prepared = last == null ? null : last.takePrepared(current, to);
         VersionTrial.Standby standby = last == null ? null : last.take(to, activation, chainDigest);
         if (standby == null) {
@@ -255,7 +335,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     public StateMachine convert(StateMachine present, int from, int to) throws IOException {
         isConverting = true;
         try {
-            StateMachine next = transfer(present, from, successor(from, to), to);
+            StateMachine next = transfer(present, from, successor(from, to, jars), to);
             refusal = "";
             return next;
         } catch (IOException e) {
@@ -301,9 +381,9 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     }
 
     /** Whether the instance can switch to this version: it is installed and accepts the current version's state. */
-    public boolean has(int version) {
+    public boolean has(int version, DeployedJars named) {
         int from = current;
-        return builds.stream().anyMatch(build -> Builds.continues(build.provider(), from, version));
+        return admitted(named).stream().anyMatch(build -> Builds.continues(build.provider(), from, version));
     }
 
     public boolean isConverting() {
@@ -331,12 +411,12 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     public synchronized @Nullable VersionTrial tryOut(Instance instance, VersionTrial.Request request)
             throws IOException {
         int from = current;
-        if (canSwitchInPlace(from, request.version())) {
+        if (canSwitchInPlace(from, request.version(), request.jars())) {
             return null;
         }
-        Build target = successor(from, request.version()).build();
+        Build target = successor(from, request.version(), request.jars()).build();
         VersionTrial last = trial.get();
-        if (last != null && last.tryRenew(request)) {
+        if (last != null && last.target().equals(target) && last.tryRenew(request)) {
             return last;
         }
         endTrial();
@@ -364,8 +444,9 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public void discard(StateMachine machine, int version) {
-        if (of(version) != running()) {
-            of(version).dispose();
+        BuildStore store = ran.get(version);
+        if (store != null && store != running()) {
+            store.dispose();
         }
     }
 
@@ -380,7 +461,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public boolean tryBeginWith(int version) {
-        if (isFirstCorrected || builds.stream().noneMatch(build -> Builds.executes(build.provider(), version))) {
+        if (isFirstCorrected || jars.jarOf(version) != DeployedJars.CONFIGURED || !canExecute(version)) {
             return false;
         }
         isFirstCorrected = true;

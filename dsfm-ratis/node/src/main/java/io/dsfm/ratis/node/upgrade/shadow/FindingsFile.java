@@ -14,11 +14,13 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.CodeSource;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -107,7 +109,9 @@ final class FindingsFile {
             List<Path> all = files.filter(Files::isRegularFile).sorted().toList();
             for (Path file : all) {
                 digest.update(classes.relativize(file).toString().getBytes(UTF_8));
-                digest.update(Files.readAllBytes(file));
+                try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
+                    in.transferTo(OutputStream.nullOutputStream());
+                }
             }
         }
         if (classes.toString().endsWith(".jar")) {

@@ -95,7 +95,7 @@ public final class ShadowAgent {
      * Creates a shadow of {@code next}, which is compared with whichever of the {@code installed} builds the group
      * runs.
      */
-    ShadowAgent(NodeConfig config, Build next, List<Build> installed, EntryFeed feed, SnapshotStore store) {
+    public ShadowAgent(NodeConfig config, Build next, List<Build> installed, EntryFeed feed, SnapshotStore store) {
         this.config = config;
         this.next = next;
         this.installed = installed;
@@ -377,6 +377,10 @@ public final class ShadowAgent {
                 && caughtUpIndex < index
                 && found.getCompared() == 0
                 && found.getTrouble().isEmpty();
+    }
+
+    boolean hasCaughtUp() {
+        return caughtUpIndex >= 0;
     }
 
     public StateMachineProvider provider() {

@@ -9,6 +9,8 @@ import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.InstanceStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's shadows.
@@ -25,10 +27,11 @@ public final class Shadows {
     /** The group has switched to the shadow's version, which the regular instances now run. */
     private static final String IN_USE = "in use";
 
-    private final List<ShadowAgent> agents;
+    private final List<ShadowAgent> configured;
+    private volatile @Nullable ShadowAgent deployed;
 
     private Shadows(List<ShadowAgent> agents) {
-        this.agents = List.copyOf(agents);
+        this.configured = List.copyOf(agents);
     }
 
     /**
@@ -47,11 +50,34 @@ public final class Shadows {
     }
 
     public List<ShadowAgent> agents() {
-        return agents;
+        return Stream.concat(configured.stream(), Stream.ofNullable(deployed)).toList();
+    }
+
+    /** Returns the shadow of the jar that is being deployed, or null. */
+    public @Nullable ShadowAgent deployed() {
+        return deployed;
+    }
+
+    /** Stops the deployed shadow, and starts the next one unless it is null. */
+    public void deploy(@Nullable ShadowAgent next) throws InterruptedException {
+        ShadowAgent last = deployed;
+        deployed = next;
+        if (last != null) {
+            last.stop();
+        }
+        if (next != null) {
+            next.start();
+        }
+    }
+
+    /** Whether the deployed shadow has reached the end of the log, so that only an idle group leaves it nothing to compare. */
+    public boolean isDeployedIdle() {
+        ShadowAgent agent = deployed;
+        return agent != null && agent.hasCaughtUp();
     }
 
     public void stop() throws InterruptedException {
-        for (ShadowAgent agent : agents) {
+        for (ShadowAgent agent : agents()) {
             agent.stop();
         }
     }
@@ -64,7 +90,7 @@ public final class Shadows {
      */
     public List<InstanceStatus> status(int firstOrdinal, long reachedSequence) {
         List<InstanceStatus> all = new ArrayList<>();
-        for (ShadowAgent agent : agents) {
+        for (ShadowAgent agent : agents()) {
             CandidateStatus status = agent.status();
             all.add(InstanceStatus.newBuilder()
                     .setOrdinal(firstOrdinal + all.size())
@@ -85,7 +111,7 @@ public final class Shadows {
     /** Returns the findings of all shadows, without a correlation id. */
     public Differences differences(String node) {
         Differences.Builder differences = Differences.newBuilder().setNode(node);
-        agents.forEach(agent -> differences.addComparisons(agent.differences()));
+        agents().forEach(agent -> differences.addComparisons(agent.differences()));
         return differences.build();
     }
 }

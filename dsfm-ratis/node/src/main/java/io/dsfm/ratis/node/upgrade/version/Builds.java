@@ -1,5 +1,8 @@
 package io.dsfm.ratis.node.upgrade.version;
 
+import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.jar.Fingerprint;
+import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -16,6 +19,14 @@ public final class Builds {
     /** Whether the build can execute the rules of a version. */
     public static boolean executes(StateMachineProvider build, int version) {
         return build.minSpecificationVersion() <= version && version <= build.specificationVersion();
+    }
+
+    /** Whether a build may run: it has the jar that the log names for its version, or is configured if there is none. */
+    public static boolean isAdmitted(StateMachineProvider build, DeployedJars jars) {
+        long jar = jars.jarOf(build.specificationVersion());
+        return jar == DeployedJars.CONFIGURED
+                ? !VariantJar.isDeployed(build)
+                : Fingerprint.ofContents(build).containsValue(jar);
     }
 
     /** Whether a machine of the build can continue with another version without a conversion. */

@@ -1,9 +1,11 @@
 package io.dsfm.ratis.node.upgrade.version;
 
+import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.core.KeyStorage;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The application versions that a set of builds can execute, for one replica at a time.
@@ -26,6 +29,7 @@ public final class ProviderVersions implements Versions {
     private final Map<Integer, StateMachineProvider> ran = new HashMap<>();
 
     private int current;
+    private DeployedJars jars = DeployedJars.NONE;
 
     /** Runs the builds in this process. Uses the first one that executes a version. */
     public ProviderVersions(List<StateMachineProvider> builds) {
@@ -44,18 +48,39 @@ public final class ProviderVersions implements Versions {
      * @throws VersionException if no build executes it
      */
     public Replica replica(int version, int outputBytesMax, KeyStorage keys) {
-        Replica replica = new Replica(create(version), version, this, outputBytesMax, keys);
+        // A deployed version starts from a snapshot, which then names the jar.
+        StateMachine machine = create(first(Stream.concat(usable().stream(), builds.stream()), version), version);
+        Replica replica = new Replica(machine, version, this, outputBytesMax, keys);
         current = version;
         return replica;
     }
 
     @Override
     public StateMachine create(int version) {
-        StateMachineProvider build = builds.stream()
-                .filter(each -> Builds.executes(each, version))
+        return create(first(usable().stream(), version), version);
+    }
+
+    /** Unlike on a node, any build that the user supplies may run, because a replay exists to try them. */
+    private List<StateMachineProvider> usable() {
+        return builds.stream()
+                .filter(build -> !VariantJar.isDeployed(build) || Builds.isAdmitted(build, jars))
+                .toList();
+    }
+
+    @Override
+    public void onJars(DeployedJars deployed) {
+        jars = deployed;
+    }
+
+    @Override
+    public boolean hasWrongJar(int version) {
+        return !usable().contains(ran.get(version));
+    }
+
+    private static StateMachineProvider first(Stream<StateMachineProvider> builds, int version) {
+        return builds.filter(each -> Builds.executes(each, version))
                 .findFirst()
                 .orElseThrow(() -> new VersionException(version));
-        return create(build, version);
     }
 
     private StateMachine create(StateMachineProvider build, int version) {
@@ -70,7 +95,7 @@ public final class ProviderVersions implements Versions {
 
     @Override
     public StateMachine convert(StateMachine present, int from, int to) throws IOException {
-        StateMachineProvider build = Builds.successor(builds, Function.identity(), from, to);
+        StateMachineProvider build = Builds.successor(usable(), Function.identity(), from, to);
         if (build == null) {
             throw new VersionException(to);
         }

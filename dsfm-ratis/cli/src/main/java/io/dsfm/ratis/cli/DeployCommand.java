@@ -1,0 +1,248 @@
+package io.dsfm.ratis.cli;
+
+import com.google.protobuf.ByteString;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.jar.Fingerprint;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
+import io.dsfm.ratis.proto.DeployAction;
+import io.dsfm.ratis.proto.DeployReply;
+import io.dsfm.ratis.proto.DeployRequest;
+import java.io.Console;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code dsfm deploy}: takes a running group to the version in a jar, or back. */
+@Command(
+        name = "deploy",
+        description = {
+            "Sends a jar to every node, runs it as a shadow, and activates it when told to.",
+            "Shows the differences and runs the checks of 'dsfm activate'. Then it asks on a terminal; otherwise the shadow keeps running unless --activate is given. It is safe to interrupt and to repeat. The nodes need 'deploy: on'."
+        })
+final class DeployCommand extends SwitchCommand {
+
+    private static final int CHUNK_BYTES = 512 << 10;
+    private static final long POLL_MILLIS = 500;
+    /** For how many polls the shadows may work through a long log, once all of them are comparing. */
+    private static final int COMPARING_POLLS = 20;
+
+    @Parameters(arity = "0..1", paramLabel = "JAR", description = "The application, with its dependencies.")
+    private @Nullable Path file;
+
+    @Option(names = "--activate", description = "Activate the version without asking, if it passes the checks.")
+    private boolean activates;
+
+    @Option(names = "--no-shadow", description = "Do not compare the versions. The other checks still apply.")
+    private boolean isWithoutShadow;
+
+    @Option(names = "--rollback", description = "Go back to the version that ran before the last upgrade.")
+    private boolean isRollback;
+
+    @Option(names = "--abandon", description = "Stop the shadow of a jar that was not activated, and delete the jar.")
+    private boolean isAbandon;
+
+    private List<NodeAddress> nodes = List.of();
+
+    @Override
+    public Integer call() throws Exception {
+        if (Stream.of(file != null, isRollback, isAbandon)
+                                .filter(given -> given)
+                                .count()
+                        != 1
+                || isAbandon && (isDryRun || activates)) {
+            throw usageError(
+                    "accepted: exactly one of JAR, --rollback and --abandon; --abandon takes no --activate or --dry-run");
+        }
+        if (file != null && Fingerprint.ofContent(file) == 0) {
+            throw new CommandException(
+                    ExitCode.USAGE, (Files.exists(file) ? "not a readable jar: " : "no such file: ") + file);
+        }
+        nodes = NodeRequests.currentMembers(group);
+        ask(DeployRequest.getDefaultInstance()); // every node must agree before one changes
+        if (file != null) {
+            deploy(file);
+        } else if (isRollback) {
+            rollBack();
+        } else {
+            int version = ask(DeployRequest.newBuilder()
+                            .setAction(DeployAction.DEPLOY_ABANDON)
+                            .build())
+                    .stream()
+                    .mapToInt(DeployReply::getVersion)
+                    .max()
+                    .orElse(0);
+            print(version == 0 ? "no jar is waiting to be activated" : "abandoned version " + version);
+        }
+        return ExitCode.OK.code();
+    }
+
+    private void rollBack() throws Exception {
+        nodes = List.of(GroupLeader.await(group).address());
+        DeployReply leader = ask(DeployRequest.getDefaultInstance()).get(0);
+        int previous = leader.getPreviousVersion();
+        if (previous == 0) {
+            throw new CommandException(ExitCode.FAILED, "nothing to roll back: no deployed jar has been activated");
+        } else if (previous > leader.getActiveVersion()) {
+            print("the group has already gone back from version " + previous + " to " + leader.getActiveVersion()
+                    + "; to go further, deploy the earlier jar");
+        } else {
+            switchTo(previous, null, isDryRun);
+        }
+    }
+
+    private void deploy(Path jar) throws Exception {
+        DeployRequest whole = DeployRequest.newBuilder()
+                .setSha256(StoredJar.sha256(jar))
+                .setSizeBytes(Files.size(jar))
+                .setWithoutShadow(isWithoutShadow)
+                .build();
+        print("sending " + jar + " to " + nodes.stream().map(NodeAddress::node).collect(Collectors.joining(", "))
+                + ": sha256=" + whole.getSha256());
+        List<DeployReply> replies = ask(client -> send(jar, whole, client));
+        DeployReply staged = replies.get(0);
+        if (replies.stream().allMatch(reply -> reply.getActiveVersion() == reply.getVersion())) {
+            print("the group already runs this jar as version " + staged.getVersion());
+            return;
+        }
+        String next = "Go on with 'dsfm deploy " + jar + " --activate', or stop with 'dsfm deploy --abandon'.";
+        if (!isWithoutShadow) {
+            print("version " + staged.getVersion() + " runs as a shadow");
+            awaitShadows();
+            showDifferences(staged.getVersion());
+        }
+        boolean mayAsk = !isDryRun && !activates;
+        boolean isTrialOnly = isDryRun || !activates;
+        try {
+            switchTo(staged.getVersion(), staged.getJar(), isTrialOnly);
+        } catch (CommandException e) {
+            throw new CommandException(
+                    e.exitCode(),
+                    e.getMessage() + System.lineSeparator()
+                            + "Repeat the command, deploy a corrected jar, or stop with 'dsfm deploy --abandon'.",
+                    e);
+        }
+        if (mayAsk && isConfirmed(staged.getVersion())) {
+            switchTo(staged.getVersion(), staged.getJar(), false);
+        } else if (isTrialOnly) {
+            print((isWithoutShadow ? "" : "The shadow keeps running; 'dsfm differences' shows its findings. ") + next);
+        }
+    }
+
+    private CompletableFuture<DeployReply> send(Path jar, DeployRequest whole, NodeClient client) {
+        ByteProgress progress =
+                new ByteProgress(err(), "sent to " + client.welcome().getNode(), System::nanoTime);
+        try (FileChannel in = FileChannel.open(jar)) {
+            for (long offset = 0; offset < whole.getSizeBytes(); ) {
+                ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+                if (in.read(chunk, offset) < 0) {
+                    break; // the file has changed, and the node's checksum will say so
+                }
+                progress.add(chunk.position());
+                offset = client.deploy(whole.toBuilder()
+                                .setAction(DeployAction.DEPLOY_UPLOAD)
+                                .setOffset(offset)
+                                .setData(ByteString.copyFrom(chunk.flip()))
+                                .build())
+                        .join()
+                        .getOffset();
+            }
+        } catch (IOException | CompletionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return client.deploy(
+                whole.toBuilder().setAction(DeployAction.DEPLOY_STAGE).build());
+    }
+
+    private void awaitShadows() throws Exception {
+        for (int polls = 1, comparing = 0; comparing < COMPARING_POLLS; polls++) {
+            LongSummaryStatistics busy = ask(DeployRequest.getDefaultInstance()).stream()
+                    .filter(DeployReply::getComparing)
+                    .mapToLong(DeployReply::getCompared)
+                    .summaryStatistics();
+            if (busy.getCount() == 0) {
+                return;
+            }
+            comparing += busy.getMin() > 0 ? 1 : 0;
+            if (polls % COMPARING_POLLS == 0) {
+                printError("waiting for the shadows to restore the state and compare: compared=" + busy.getMin());
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private void showDifferences(int version) throws Exception {
+        List<DifferencesText.Found> found = ask(NodeClient::differences).stream()
+                .flatMap(node -> node.getComparisonsList().stream()
+                        .filter(each -> each.getLaterVersion() == version)
+                        .map(each -> new DifferencesText.Found(node.getNode(), each)))
+                .toList();
+        DifferencesText.lines(found).forEach(this::print);
+        if (found.stream().allMatch(each -> each.comparison().getCompared() == 0)) {
+            printError("warning: no input was compared, so the versions may still differ");
+        }
+    }
+
+    /** Java 22 to 24 also have a console without a terminal, and a method that says so. */
+    @SuppressWarnings("SystemConsoleNull")
+    private static boolean isConfirmed(int version) throws ReflectiveOperationException {
+        Console console = System.console();
+        return console != null
+                && (Runtime.version().feature() < 22
+                        || (boolean) Console.class.getMethod("isTerminal").invoke(console))
+                && String.valueOf(console.readLine("Activate version %d? [y/N] ", version))
+                        .strip()
+                        .matches("(?i)y|yes");
+    }
+
+    private List<DeployReply> ask(DeployRequest request) throws Exception {
+        return ask(client -> client.deploy(request));
+    }
+
+    /** Asks all nodes, and goes on without those that are down. Any refusal ends the command. */
+    private <T> List<T> ask(NodeRequests.Request<T> request) throws Exception {
+        List<NodeAnswer<Optional<T>>> answers = NodeRequests.ask(
+                nodes,
+                group,
+                client -> client.welcome().getSupportsDeploy()
+                        ? request.send(group.progress().follow(client)).thenApply(Optional::of)
+                        : CompletableFuture.completedFuture(Optional.empty()));
+        NodeRequests.requirePermitted(answers);
+        Map<NodeAddress, T> replies = new LinkedHashMap<>();
+        for (NodeAnswer<Optional<T>> answer : answers) {
+            if (answer.value() != null) {
+                replies.put(
+                        answer.address(),
+                        answer.value()
+                                .orElseThrow(
+                                        () -> new CommandException(
+                                                ExitCode.FAILED,
+                                                answer.address()
+                                                        + " runs an earlier version of dsfm that cannot deploy: upgrade it first")));
+            } else if (answer.exitCode() == ExitCode.FAILED) {
+                throw new CommandException(ExitCode.FAILED, answer.address() + ": " + answer.reason());
+            } else {
+                printError("warning: going on without " + answer.address() + ": " + answer.reason());
+            }
+        }
+        if (replies.isEmpty()) {
+            throw NodeRequests.noneReachable(answers);
+        }
+        nodes = List.copyOf(replies.keySet());
+        return List.copyOf(replies.values());
+    }
+}

@@ -1,0 +1,290 @@
+package io.dsfm.ratis.node.upgrade;
+
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.disk.DiskFault;
+import io.dsfm.ratis.gateway.RefusedException;
+import io.dsfm.ratis.jar.Fingerprint;
+import io.dsfm.ratis.node.instance.Build;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.job.Snapshots;
+import io.dsfm.ratis.node.upgrade.shadow.ShadowAgent;
+import io.dsfm.ratis.node.upgrade.shadow.Shadows;
+import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.preflight.ExposureCheck;
+import io.dsfm.ratis.proto.DeployReply;
+import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * This node's part in {@code dsfm deploy}. It receives a jar and <em>stages</em> it: the jar runs as a shadow and can be
+ * tried, until the next activation, or until it is replaced or abandoned. Staging is local to a node. Only the
+ * activation in the log decides which jar executes a version; see {@link DeployedJars}.
+ *
+ * <p>Threading: any thread may call it. The work runs on its own thread, which exists only if deployment is enabled.
+ */
+public final class Deployment {
+
+    static final String DISABLED = "deployment is off; set 'deploy: on' in every node's configuration";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Deployment.class);
+    private static final String FILE = "staged-jar";
+    private static final long TICK_MILLIS = 200;
+    private static final int WAITING_MAX = 32;
+
+    private final NodeConfig config;
+    private final JarKeeper keeper;
+    private final InstalledBuilds builds;
+    private final Execution execution;
+    private final Snapshots snapshots;
+    private final BooleanSupplier isCaughtUp;
+    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, Daemons.named("deploy"));
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+    private volatile Shadows shadows = Shadows.NONE;
+    private CompletableFuture<?> snapshot = CompletableFuture.completedFuture(null);
+    private volatile @Nullable Staged staged;
+    /** The index of the last committed activation that a tick has seen. */
+    private long settledIndex;
+
+    /** A jar that was staged when the log ended at {@code index}. */
+    private record Staged(JarStore.Jar jar, long index, boolean hasShadow) {}
+
+    public Deployment(NodeConfig config, JarKeeper keeper, Snapshots snapshots, BooleanSupplier isCaughtUp) {
+        this.config = config;
+        this.keeper = keeper;
+        this.builds = keeper.builds;
+        this.execution = keeper.execution;
+        this.snapshots = snapshots;
+        this.isCaughtUp = isCaughtUp;
+    }
+
+    public void start(Shadows running) {
+        shadows = running;
+        if (builds.stored().isEnabled()) {
+            thread.execute(() -> logFailure(this::resume));
+            Future<?> unused =
+                    thread.scheduleWithFixedDelay(() -> logFailure(this::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    public void stop() throws InterruptedException {
+        thread.shutdownNow();
+        thread.awaitTermination(5, TimeUnit.SECONDS);
+    }
+
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private void logFailure(Step step) {
+        try {
+            step.run();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | RuntimeException e) {
+            warning.log(LOG, Level.WARN, "jars", DiskFault.explain("cannot maintain the stored jars", e));
+        }
+    }
+
+    private void resume() throws IOException, InterruptedException {
+        keeper.copyConfigured();
+        Path file = config.dataDirectory().resolve(FILE);
+        if (Files.exists(file)) {
+            String[] fields = Files.readString(file).split(" ", -1);
+            staged = builds.stored()
+                    .find(fields[0])
+                    .map(jar -> new Staged(jar, Long.parseLong(fields[1]), Boolean.parseBoolean(fields[2])))
+                    .orElse(null);
+        }
+    }
+
+    /** Returns the jar with which this node would activate a version. */
+    public long jarFor(int version, boolean isAboutToActivate) {
+        Staged now = staged;
+        boolean isNew = now != null && now.jar().version() == version && !hasRun(version);
+        long jar = isNew ? now.jar().fingerprint() : builds.jars().jarOf(version);
+        if (isAboutToActivate && builds.stored().find(version, jar).isPresent()) {
+            keeper.hold(version, jar);
+        }
+        return jar;
+    }
+
+    /** Whether the shadow of this version has yet to start, so that nothing says whether it differs. */
+    public boolean isShadowPending(int version) {
+        Staged now = staged;
+        return now != null && now.hasShadow() && now.jar().version() == version && shadows.deployed() == null;
+    }
+
+    /** Carries out one step for an authorized caller, whom {@code sender} describes. */
+    public CompletableFuture<DeployReply> onRequest(DeployRequest request, String sender) {
+        if (!builds.stored().isEnabled() || thread.getQueue().size() > WAITING_MAX) {
+            return CompletableFuture.failedFuture(new RefusedException(
+                    RefusalReason.FAILED, builds.stored().isEnabled() ? "too many concurrent deploys" : DISABLED));
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return handle(request, sender).build();
+                    } catch (IOException | InterruptedException e) {
+                        LOG.warn("refused to deploy: {}, {}", sender, e.getMessage());
+                        throw new RefusedException(RefusalReason.FAILED, String.valueOf(e.getMessage()));
+                    }
+                },
+                thread);
+    }
+
+    private DeployReply.Builder handle(DeployRequest request, String sender) throws IOException, InterruptedException {
+        DeployReply.Builder reply = DeployReply.newBuilder();
+        Optional<JarStore.Jar> known = builds.stored().find(request.getSha256());
+        switch (request.getAction()) {
+            case DEPLOY_UPLOAD -> {
+                return reply.setOffset(
+                        known.isPresent()
+                                ? request.getSizeBytes()
+                                : builds.stored().append(request));
+            }
+            case DEPLOY_STAGE -> {
+                if (!ExposureCheck.hasPermissions(config)) {
+                    keeper.peers.requireAllEnabled(); // or a member that listens publicly could tunnel anybody to here
+                }
+                JarStore.Jar jar =
+                        known.isPresent() ? known.get() : builds.stored().complete(request.getSha256(), true);
+                LOG.info("received the jar of version {}: sha256={}, {}", jar.version(), request.getSha256(), sender);
+                keeper.install();
+                requireUnchanged(jar);
+                if (jar.version() != version()) {
+                    stage(new Staged(jar, execution.feed().lastIndex(), !request.getWithoutShadow()));
+                }
+                reply.setVersion(jar.version()).setJar(jarFor(jar.version(), false));
+            }
+            case DEPLOY_ABANDON -> {
+                Staged now = staged;
+                reply.setVersion(now == null ? 0 : now.jar().version());
+                LOG.info("abandoning the staged jar: version={}, {}", reply.getVersion(), sender);
+                stage(null);
+            }
+            case DEPLOY_STATUS, UNRECOGNIZED -> keeper.install(); // notices an overwritten jar before a rollback
+        }
+        Staged now = staged;
+        ShadowAgent shadow = shadows.deployed();
+        if (now != null && now.hasShadow() && isCaughtUp.getAsBoolean()) {
+            reply.setComparing(
+                            shadow == null
+                                    ? !snapshot.isCompletedExceptionally()
+                                    : !shadows.isDeployedIdle()
+                                            && shadow.index() < now.index()
+                                            && shadow.status().getTrouble().isEmpty())
+                    .setCompared(shadow == null ? 0 : shadow.status().getCompared());
+        }
+        return reply.setActiveVersion(version())
+                .setPreviousVersion(builds.jars().running(version()).previous());
+    }
+
+    private int version() {
+        return execution.mostAdvanced().progress().version();
+    }
+
+    private boolean hasRun(int version) {
+        return version == version() || builds.jars().versions().containsKey(version) || keeper.archive.hasRun(version);
+    }
+
+    private void requireUnchanged(JarStore.Jar jar) throws IOException {
+        int version = jar.version();
+        if (execution.isRestoring()) {
+            throw new IOException("the node is still restoring its state; try again when it is ready");
+        }
+        boolean isKnown = hasRun(version) || builds.shadows().stream().anyMatch(shadow -> shadow.version() == version);
+        boolean isSame = builds.providers(version).stream()
+                .anyMatch(build -> Fingerprint.ofContents(build).containsValue(jar.fingerprint()));
+        if (isKnown ? !isSame : version < version()) {
+            int highest = builds.jars().versions().keySet().stream().reduce(Math.max(version, version()), Math::max);
+            throw new IOException((isKnown
+                            ? "the group already knows version " + version + " with a different jar"
+                            : "version " + version + " is below the active version")
+                    + "; raise 'version' to " + (highest + 1) + " and build again");
+        }
+    }
+
+    private void stage(@Nullable Staged next) throws IOException, InterruptedException {
+        Staged last = staged;
+        if (next == null) {
+            Files.deleteIfExists(config.dataDirectory().resolve(FILE));
+        } else {
+            String text = next.jar().file().sha256() + " " + next.index() + " " + next.hasShadow();
+            DurableFile.write(config.dataDirectory(), FILE, text.getBytes(StandardCharsets.UTF_8));
+        }
+        if (last == null
+                || next == null
+                || !next.hasShadow()
+                || !next.jar().equals(last.jar())
+                || builds.jars().lastIndex() > last.index()) {
+            shadows.deploy(null);
+        }
+        staged = next;
+    }
+
+    private void tick() throws IOException, InterruptedException {
+        keeper.fetchMissing();
+        builds.stored().removeStalePartials();
+        DeployedJars jars = builds.jars();
+        int version = version();
+        // A replay passes through old states, and an activation that is not committed may be undone.
+        if (!isCaughtUp.getAsBoolean()
+                || !execution.instances().stream().allMatch(Instance::isTrusted)
+                || jars.lastIndex() > execution.feed().committed().index()
+                || jars.lastIndex() < settledIndex) {
+            return;
+        }
+        settledIndex = jars.lastIndex();
+        Staged now = staged;
+        if (now != null
+                && (jars.lastIndex() > now.index()
+                        || jars.versions().isEmpty()
+                                && now.jar().version() == version
+                                && builds.jars().equals(jars))) {
+            stage(null);
+        } else if (now != null && isShadowPending(now.jar().version()) && snapshot.isDone()) {
+            startShadow(now.jar(), jars, version);
+        }
+        keeper.reconcile(jars, version, now == null ? null : now.jar());
+    }
+
+    private void startShadow(JarStore.Jar jar, DeployedJars jars, int version) throws InterruptedException {
+        long snapshotIndex = Math.max(0, keeper.snapshots.latestIndex());
+        if (jars.lastIndex() > snapshotIndex
+                || !Set.of(version).containsAll(keeper.archive.spans().after(snapshotIndex))
+                || snapshotIndex == 0 && builds.version() != version) {
+            snapshot = snapshots.take(); // a shadow starts at the newest snapshot, and cannot pass a version change
+            return;
+        }
+        Build own = jar.builds().get(0);
+        Build next = new Build(
+                own.profile().named("deployed").in(ProcessOptions.DEFAULT).asShadow(), own.provider());
+        List<Build> baselines = keeper.buildsOf(0).stream()
+                .filter(build ->
+                        Builds.executes(build.provider(), version) && Builds.isAdmitted(build.provider(), jars))
+                .toList();
+        shadows.deploy(new ShadowAgent(config, next, baselines, execution.feed(), keeper.snapshots));
+    }
+}

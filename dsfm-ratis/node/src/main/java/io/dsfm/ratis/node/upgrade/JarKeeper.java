@@ -1,0 +1,171 @@
+package io.dsfm.ratis.node.upgrade;
+
+import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.jar.Fingerprint;
+import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.node.instance.Build;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.node.upgrade.replica.VersionedReplicas;
+import io.dsfm.ratis.raft.LogReader;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Gives the instances the jars that the log, the snapshots and a rollback need, and deletes the others.
+ *
+ * <p>Threading: the deployment's thread; any thread may call {@link #hold}.
+ */
+public final class JarKeeper {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JarKeeper.class);
+
+    final InstalledBuilds builds;
+    final Execution execution;
+    final SnapshotStore snapshots;
+    final VersionArchive archive;
+    final JarProtocol peers;
+    private final LogReader log;
+    private final JarStore store;
+    /** For each instance, the last activation index at which it was restarted without its jar. */
+    private final long[] retriedIndex;
+
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+    /** The jars whose activation may be on its way to this node, with the index of the activation before it. */
+    private final Map<Map.Entry<Integer, Long>, Long> held = new ConcurrentHashMap<>();
+
+    public JarKeeper(
+            InstalledBuilds builds,
+            Execution execution,
+            SnapshotStore snapshots,
+            VersionArchive archive,
+            JarProtocol peers,
+            LogReader log) {
+        this.builds = builds;
+        this.execution = execution;
+        this.snapshots = snapshots;
+        this.archive = archive;
+        this.peers = peers;
+        this.log = log;
+        this.retriedIndex = new long[builds.instances()];
+        this.store = builds.stored();
+    }
+
+    /** Copies the configured jar, which the next build may overwrite while the log or a rollback still needs it. */
+    void copyConfigured() throws InterruptedException {
+        List<Path> files = builds.configured().stream()
+                .flatMap(build -> Fingerprint.ofContents(build.provider()).keySet().stream())
+                .distinct()
+                .toList();
+        int version = builds.configured().get(0).version();
+        boolean isDeployed = store.all().stream()
+                .anyMatch(jar -> jar.version() == version && jar.file().isDeployed());
+        if (version == builds.version() && !isDeployed && files.size() == 1 && Files.isRegularFile(files.get(0))) {
+            try {
+                store.copy(files.get(0), version);
+            } catch (IOException e) {
+                LOG.warn(
+                        "cannot keep a copy of the configured jar, so leave it in place: file={}, {}",
+                        files.get(0),
+                        e.getMessage());
+            }
+        }
+    }
+
+    /** Returns an instance's builds. Those whose files were overwritten come last. */
+    List<Build> buildsOf(int instance) {
+        Map<Boolean, List<Build>> byIntact = builds.of(instance).stream()
+                .collect(Collectors.partitioningBy(build -> VariantJar.isDeployed(build.provider())
+                        || Fingerprint.ofContents(build.provider()).entrySet().stream()
+                                .allMatch(file -> Fingerprint.ofContent(file.getKey()) == file.getValue())));
+        return Stream.of(true, false).map(byIntact::get).flatMap(List::stream).toList();
+    }
+
+    void install() {
+        execution.instances().forEach(instance -> VersionedReplicas.of(instance).install(buildsOf(instance.ordinal())));
+    }
+
+    /** Keeps a jar until the next activation, even if another deploy replaces it. */
+    void hold(int version, long jar) {
+        held.put(Map.entry(version, jar), builds.jars().lastIndex());
+    }
+
+    /** Fetches the jars that instances have stopped for, and lets them continue. */
+    void fetchMissing() throws InterruptedException {
+        for (Instance instance : execution.instances()) {
+            VersionedReplicas replicas = VersionedReplicas.of(instance);
+            int version = instance.faults().missingVersion();
+            if (version != 0) {
+                fetch(version, replicas.jars().jarOf(version));
+                // The activation may also have been truncated, so that the jar is not needed after all.
+                long index = replicas.jars().lastIndex();
+                boolean isDecided = index > retriedIndex[instance.ordinal()] && index <= log.committedIndex();
+                if (replicas.canExecute(version) || isDecided) {
+                    retriedIndex[instance.ordinal()] = isDecided ? index : 0;
+                    instance.faults().onVersionInstalled();
+                    instance.allowAnySnapshot();
+                }
+            }
+        }
+    }
+
+    private void fetch(int version, long jar) throws InterruptedException {
+        for (String node : peers.connected()) {
+            try {
+                if (store.find(version, jar).isEmpty() && peers.tryFetch(node, version, jar)) {
+                    LOG.info("fetched the jar of version {}: from={}", version, node);
+                    hold(version, jar); // while the instances replay the log before its activation
+                    install();
+                }
+            } catch (IOException e) {
+                warning.log(
+                        LOG, Level.WARN, node, "cannot fetch the jar of version " + version + ": " + e.getMessage());
+            }
+        }
+    }
+
+    /** Fetches what is needed and deletes the rest. All instances must have caught up with {@code jars}. */
+    void reconcile(DeployedJars jars, int running, JarStore.@Nullable Jar staged)
+            throws IOException, InterruptedException {
+        long oldestIndex = log.startIndex() == 0
+                ? 0
+                : snapshots.directory().allSnapshots().stream()
+                        .mapToLong(SnapshotName::index)
+                        .min()
+                        .orElse(0);
+        Set<Integer> needed = new HashSet<>(jars.neededFrom(oldestIndex));
+        needed.addAll(archive.spans().after(oldestIndex));
+        needed.add(running);
+        held.values().removeIf(index -> index < jars.lastIndex());
+        for (JarStore.Jar jar : store.all()) {
+            boolean isNeeded = needed.contains(jar.version()) && jar.is(jar.version(), jars.jarOf(jar.version()));
+            if (!isNeeded
+                    && !jar.equals(staged)
+                    && held.keySet().stream().noneMatch(key -> jar.is(key.getKey(), key.getValue()))) {
+                store.remove(jar);
+                install();
+            }
+        }
+        for (int version : jars.neededFrom(oldestIndex)) {
+            if (jars.jarOf(version) != DeployedJars.CONFIGURED
+                    || builds.providers(version).isEmpty()) {
+                fetch(version, jars.jarOf(version));
+            }
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package io.dsfm.ratis.node;
+
+import static io.dsfm.ratis.node.LedgerMachine.input;
+import static io.dsfm.ratis.node.TestGroup.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.Network;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.jar.Fingerprint;
+import io.dsfm.ratis.jar.LedgerRelease;
+import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.node.backup.Restore;
+import io.dsfm.ratis.node.backup.RestorePoint;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
+import io.dsfm.ratis.preflight.ExposureCheck;
+import io.dsfm.ratis.proto.BackupPiece;
+import io.dsfm.ratis.proto.DeployAction;
+import io.dsfm.ratis.proto.DeployReply;
+import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.verify.BackupCheck;
+import io.dsfm.ratis.verify.DirectoryCheck;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes receive, keep and fetch jars, and never execute two of them as one version. */
+@Tag("slow")
+final class DeployTest extends VersionedGroup {
+
+    @TempDir
+    private static Path jars;
+
+    private static Path jar(int version, String rules) {
+        Path jar = jars.resolve(version + rules + ".jar");
+        return Files.exists(jar) ? jar : LedgerRelease.make(jar, version, "any " + rules);
+    }
+
+    private TestGroup group(String name, String... variants) {
+        return new TestGroup(directory.resolve(name), variants)
+                .configure(config -> config.withInstances(List.of(PRESENT.from(jar(1, ""))))
+                        .with(config.network().withDeploy(true)));
+    }
+
+    private static DeployReply stage(TestGroup group, String node, Path jar) throws Exception {
+        return stage(group, node, Files.readAllBytes(jar), StoredJar.sha256(jar));
+    }
+
+    private static DeployReply stage(TestGroup group, String node, byte[] bytes, String sha256) throws Exception {
+        DeployRequest.Builder request = DeployRequest.newBuilder()
+                .setSha256(sha256)
+                .setSizeBytes(bytes.length)
+                .setData(ByteString.copyFrom(bytes))
+                .setWithoutShadow(true);
+        ask(
+                group,
+                node,
+                client -> client.deploy(
+                        request.setAction(DeployAction.DEPLOY_UPLOAD).build()));
+        return ask(
+                group,
+                node,
+                client -> client.deploy(
+                        request.setAction(DeployAction.DEPLOY_STAGE).build()));
+    }
+
+    /** Sends the jar to the leader alone, so that the others must fetch it. */
+    private static void deploy(TestGroup group, Path jar) throws Exception {
+        String leader = group.awaitLeader();
+        DeployReply staged = stage(group, leader, jar);
+        assertThat(ask(group, leader, client -> client.activate(staged.getVersion(), staged.getJar()))
+                        .getVersion())
+                .isEqualTo(staged.getVersion());
+    }
+
+    private static List<String> stored(TestGroup group, String node) {
+        try {
+            return StoredJar.in(group.config(node).dataDirectory()).stream()
+                    .map(StoredJar::sha256)
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A jar with the rule "wrong" counts this input twice. */
+    private static void requireAgreement(TestGroup group, GroupClient client) throws Exception {
+        Result result = client.submit(input("odd")).get(60, TimeUnit.SECONDS);
+        assertThat(count(result)).isEqualTo(result.sequence());
+        assertThat(Set.copyOf(group.digestsAt(result.sequence()))).hasSize(1);
+    }
+
+    @Test
+    void everyNodeFindsTheActivatedJarWhateverItHadStaged() throws Exception {
+        try (TestGroup group = group("a", "plain", "plain", "plain").start();
+                GroupClient client = group.client()) {
+            requireAgreement(group, client);
+            group.awaitCaughtUp();
+            List<String> followers = group.othersThan(group.awaitLeader());
+            String absent = followers.get(0);
+            for (String node : followers) {
+                stage(group, node, jar(2, "wrong"));
+                assertThat(ask(group, node, admin -> admin.tryVersion(2, true)).getProblem())
+                        .isEmpty();
+            }
+            group.stop(absent);
+            deploy(group, jar(2, ""));
+            requireAgreement(group, client);
+            group.start(absent);
+            requireAgreement(group, client);
+            String wrong = StoredJar.sha256(jar(2, "wrong"));
+            eventually(
+                    "the replaced jar is deleted", () -> !stored(group, absent).contains(wrong));
+
+            deploy(group, jar(3, ""));
+            requireAgreement(group, client);
+            group.node(group.awaitLeader()).snapshot().get();
+            group.stop(absent);
+            FileTree.delete(group.config(absent).dataDirectory());
+            group.start(absent);
+            requireAgreement(group, client);
+
+            activate(group, 2);
+            requireAgreement(group, client);
+            group.node(absent).snapshot().get();
+            group.stop(absent);
+            for (StoredJar jar : StoredJar.in(group.config(absent).dataDirectory())) {
+                Files.delete(jar.file());
+                Files.writeString(jar.file(), "damaged");
+            }
+            assertThat(DirectoryCheck.of(group.config(absent).dataDirectory()).isIntact())
+                    .isFalse();
+            group.start(absent);
+            requireAgreement(group, client);
+            for (int version = 1; version <= 3; version++) {
+                Path changed = jar(version, "wrong");
+                assertThatThrownBy(() -> stage(group, absent, changed))
+                        .hasMessageContaining("with a different jar; raise 'version' to 4");
+            }
+        }
+    }
+
+    @Test
+    void aTruncatedActivationDoesNotBindItsJar() throws Exception {
+        try (TestGroup group =
+                group("a", "plain", "plain", "plain").withLongLease().start()) {
+            String old = group.awaitLeader();
+            group.awaitCaughtUp();
+            long wrong = stage(group, old, jar(2, "wrong")).getJar();
+            for (String node : group.othersThan(old)) {
+                stage(group, node, jar(2, ""));
+            }
+            group.isolate(old);
+            NodeParts deposed = group.node(old).parts();
+            CompletableFuture<?> unused = deposed.versions.activate(2, wrong, deposed.inputPath);
+            eventually("the isolated leader switches", () -> deposed.versions.version() == 2);
+            String next = group.awaitLeaderOtherThan(old);
+            ask(group, next, admin -> admin.activate(2, Fingerprint.ofContent(jar(2, ""))));
+            group.heal();
+            try (GroupClient client = group.clientOf(next)) {
+                requireAgreement(group, client);
+            }
+        }
+    }
+
+    @Test
+    void aNodeWithDeploymentOffRunsOnlyItsConfiguredCopyOfTheJar() throws Exception {
+        try (TestGroup group = group("a", "plain", "plain", "plain").start();
+                GroupClient client = group.client()) {
+            group.awaitCaughtUp();
+            String leader = group.awaitLeader();
+            String node = group.othersThan(leader).get(0);
+            NodeConfig off =
+                    group.config(node).with(group.config(node).network().withDeploy(false));
+            stage(group, node, jar(2, ""));
+            group.stop(node);
+            deploy(group, jar(2, ""));
+            group.start(
+                    node,
+                    off.withInstances(List.of(
+                            PRESENT.from(jar(1, "")),
+                            PRESENT.from(jar(2, "wrong")).asShadow())));
+            eventually(
+                    "it says what it lacks",
+                    () -> group.node(node).parts().versions.missing().contains("'deploy: on'"));
+            assertThatThrownBy(() -> stage(group, node, jar(3, ""))).hasMessageContaining("deployment is off");
+            assertThatThrownBy(() -> stage(group, leader, jar(3, "")))
+                    .hasMessageContaining(node + " does not exchange jars");
+
+            group.stop(node);
+            group.start(
+                    node,
+                    off.withInstances(List.of(
+                            PRESENT.from(jar(1, "")), PRESENT.from(jar(2, "")).asShadow())));
+            requireAgreement(group, client);
+        }
+    }
+
+    @Test
+    void refusesBadJarsAndRestoresGoodOnesFromABackup() throws Exception {
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        try (TestGroup group = group("a", "plain").start();
+                GroupClient client = group.client()) {
+            String node = group.awaitLeader();
+            requireAgreement(group, client);
+            Path text = Files.writeString(directory.resolve("text.jar"), "text");
+            assertThatThrownBy(() -> stage(group, node, text)).hasMessageContaining("not a jar");
+            assertThatThrownBy(() -> stage(group, node, new byte[1], "0".repeat(64)))
+                    .hasMessageContaining("announced SHA-256");
+            assertThatThrownBy(() -> stage(group, node, new byte[1], "text")).hasMessageContaining("invalid SHA-256");
+            assertThatThrownBy(() -> stage(group, node, jar(2, "stillborn")))
+                    .hasMessageContainingAll("cannot be created", "injected");
+
+            deploy(group, jar(2, ""));
+            Path rebuilt = Files.copy(jar(2, ""), directory.resolve("rebuilt.jar"));
+            try (java.nio.file.FileSystem zip = java.nio.file.FileSystems.newFileSystem(rebuilt)) {
+                Files.writeString(zip.getPath("META-INF/MANIFEST.MF"), "Built-By: ann\n");
+            }
+            assertThat(stage(group, node, rebuilt).getJar()).isEqualTo(Fingerprint.ofContent(jar(2, "")));
+            group.node(node).snapshot().get();
+            deploy(group, jar(3, ""));
+            requireAgreement(group, client);
+            BackupPiece piece =
+                    ask(group, node, admin -> admin.backup(group.status(node).getLastLogIndex(), false));
+            piece.getData().writeTo(backup);
+            while (!piece.getLast()) {
+                BackupPiece before = piece;
+                piece = ask(group, node, admin -> admin.backup(before));
+                piece.getData().writeTo(backup);
+            }
+        }
+        assertThat(BackupCheck.of(directory, new ByteArrayInputStream(backup.toByteArray()))
+                        .isIntact())
+                .isTrue();
+        try (TestGroup group = group("b", "plain").named("restored")) {
+            new Restore(
+                            group.config("n1"),
+                            "test",
+                            VariantJar.open(jar(1, ""), "ledger", ""),
+                            List.of(),
+                            RestorePoint.END)
+                    .run(new ByteArrayInputStream(backup.toByteArray()), directory);
+            try (GroupClient client = group.start().client(77)) {
+                assertThat(hasFee(pay(client, 1).get(0))).isTrue();
+                assertThat(group.status("n1").getSpecificationVersion()).isEqualTo(3);
+            }
+        }
+    }
+
+    @Test
+    void aNodeOnTheNetworkNeedsPermissions() {
+        try (TestGroup group = group("a", "plain")) {
+            HostPort any = new HostPort("0.0.0.0", 1);
+            for (Network open : List.of(
+                    new Network(any, null, null, true, Map.of()), new Network(null, any, null, true, Map.of()))) {
+                assertThatThrownBy(() -> ExposureCheck.requireSafeDeploy(
+                                group.config("n1").with(open.withDeploy(true))))
+                        .hasMessageContaining("permissions");
+            }
+        }
+    }
+}
