@@ -59,8 +59,7 @@ record ReplayVariants(
      * After an activation, a shadow's build may be the only one that executes the data's version, and is chosen instead.
      */
     List<Named> configured() throws ConfigException, IOException {
-        StateMachineProvider stored = storedForData(
-                config == null ? "" : config.fullInstances().get(0).variant());
+        StateMachineProvider stored = storedForData(defaultVariant());
         if (stored != null) {
             return List.of(new Named(stored.variant(), stored));
         }
@@ -92,6 +91,10 @@ record ReplayVariants(
                 .filter(provider -> provider.application().equals(data.application()))
                 .forEach(all::add);
         return all;
+    }
+
+    String defaultVariant() {
+        return config == null ? "" : config.fullInstances().get(0).variant();
     }
 
     private List<StateMachineProvider> stored(String variant) throws IOException {

@@ -7,17 +7,23 @@ import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.config.EncodedText;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.directory.DataIdentity;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.api.TableFormat;
+import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.proto.TableInfo;
 import io.dsfm.ratis.replay.stored.StoredHistory;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -83,11 +89,15 @@ abstract class TableReadCommand extends GroupCommand {
         try (StoredTables tables = new StoredTables(history, new ByteProgress(err(), "read", System::nanoTime))) {
             tables.readSnapshot();
             String why = "this node did not know them to be committed; --uncommitted includes them";
+            Path scratch = Files.createTempDirectory("dsfm-jars");
             try {
-                tables.replay(builds(history), includesUncommitted ? Long.MAX_VALUE : history.committedSequence());
+                tables.replay(
+                        builds(history, scratch), includesUncommitted ? Long.MAX_VALUE : history.committedSequence());
             } catch (VersionException e) {
                 why = "executing the log needs version " + e.version()
                         + " of the application; name its jar in DSFM_CLASSPATH or --config";
+            } finally {
+                FileTree.delete(scratch);
             }
             if (!tables.hasState()) {
                 throw new IOException("there is no snapshot, and " + why);
@@ -101,7 +111,13 @@ abstract class TableReadCommand extends GroupCommand {
         }
     }
 
-    private List<StateMachineProvider> builds(StoredHistory history) throws Exception {
+    private List<StateMachineProvider> builds(StoredHistory history, Path scratch) throws Exception {
+        boolean isBackup = !Files.isDirectory(history.path());
+        if (isBackup) {
+            try (InputStream in = new BufferedInputStream(Files.newInputStream(history.path()))) {
+                new BackupReader(in).jars(scratch.resolve(StoredJar.FOLDER));
+            }
+        }
         var identity = history.identity();
         var data = new DataIdentity(
                 DataIdentity.CURRENT_FORMAT,
@@ -112,10 +128,11 @@ abstract class TableReadCommand extends GroupCommand {
                 "");
         var variants = new ReplayVariants(
                 data,
+                isBackup ? scratch : history.path(),
                 group.config(),
                 "tables in " + from,
                 StateMachineCatalog.load().providers());
-        return variants.all();
+        return variants.all(variants.defaultVariant());
     }
 
     private void showView(TableView opened) throws Exception {
