@@ -78,6 +78,7 @@
         <fastcsv.version>4.4.0</fastcsv.version>
         <jackson.version>2.22.4</jackson.version>
         <jgrapht.version>1.5.2</jgrapht.version>
+        <nimbus.version>10.10</nimbus.version>
         <jctools.version>4.0.7</jctools.version>
         <jspecify.version>1.0.1</jspecify.version>
         <jose4j.version>0.9.7</jose4j.version>
@@ -360,6 +361,11 @@
                 <groupId>com.google.guava</groupId>
                 <artifactId>guava</artifactId>
                 <version>${guava.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.nimbusds</groupId>
+                <artifactId>nimbus-jose-jwt</artifactId>
+                <version>${nimbus.version}</version>
             </dependency>
             <dependency>
                 <groupId>de.siegmar</groupId>

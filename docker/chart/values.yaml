@@ -42,6 +42,9 @@ tls:
   # none or required
   clientCertificates: none
 
+# The issuer's public keys, as a JWKS or PEM, for `config.tokens.keys: /etc/dsfm-latest/token-keys`. Running nodes reload them.
+tokenKeys: ''
+
 javaOptions: -Xmx512m
 # Additional arguments of `dsfm node`.
 nodeOptions: []

@@ -24,7 +24,7 @@
         <!-- Only `dsfm demo` and `dsfm bench` load these. -->
         <lab.artifacts>dsfm-bench,dsfm-demo,ratis-grpc,ratis-netty</lab.artifacts>
         <!-- Only a node with an API port loads these. -->
-        <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
+        <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,nimbus-jose-jwt,perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
         <!-- Only `dsfm export` loads these. -->
         <export.artifacts>dsfm-export,dsfm-export-command,dsfm-export-kafka,jose4j,kafka-clients,lz4-java,postgresql,snappy-java,zstd-jni</export.artifacts>
         <!-- Empty, or annotations that nothing reads at run time. -->

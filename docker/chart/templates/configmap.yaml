@@ -10,3 +10,6 @@ data:
   {{ $pod }}.join.yaml: |
     {{- include "dsfm.config" (list $ (without $.Values.join $pod)) | nindent 4 }}
   {{- end }}
+  {{- with .Values.tokenKeys }}
+  token-keys: {{ . | quote }}
+  {{- end }}

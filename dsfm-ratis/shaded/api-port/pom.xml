@@ -47,6 +47,7 @@
                             <include>com.google.code.gson:*</include>
                             <include>com.google.guava:*</include>
                             <include>com.google.protobuf:protobuf-java-util</include>
+                            <include>com.nimbusds:*</include>
                             <include>io.grpc:*</include>
                             <include>io.netty:netty-codec-http2</include>
                             <include>io.netty:netty-codec-socks</include>
@@ -58,6 +59,10 @@
                         <relocation>
                             <pattern>com.google</pattern>
                             <shadedPattern>io.dsfm.shaded.com.google</shadedPattern>
+                        </relocation>
+                        <relocation>
+                            <pattern>com.nimbusds</pattern>
+                            <shadedPattern>io.dsfm.shaded.com.nimbusds</shadedPattern>
                         </relocation>
                         <relocation>
                             <pattern>io.grpc</pattern>
@@ -85,6 +90,13 @@
                             <includes>
                                 <include>com/google/rpc/*</include>
                             </includes>
+                        </filter>
+                        <!-- The versions of the libraries that Nimbus has relocated into itself. -->
+                        <filter>
+                            <artifact>com.nimbusds:*</artifact>
+                            <excludes>
+                                <exclude>META-INF/maven/com.g*/**</exclude>
+                            </excludes>
                         </filter>
                         <!-- The node must not find this copy's variant source, and no shrinker knows the new names. -->
                         <filter>

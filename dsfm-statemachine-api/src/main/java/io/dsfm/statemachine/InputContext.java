@@ -27,6 +27,14 @@ public interface InputContext {
     long clientId();
 
     /**
+     * Who sent the input, as the node authenticated it: the name in a client's certificate, or {@code token:} and the subject
+     * of a bearer token. Empty for a timer, for an anonymous client, and unless the nodes' {@code callers} setting is on.
+     */
+    default String caller() {
+        return "";
+    }
+
+    /**
      * Whether the input is being replayed rather than served. Use it to skip log lines and metrics. Unlike the other
      * methods, it differs between instances, so <strong>outputs and state must never depend on it</strong>.
      *

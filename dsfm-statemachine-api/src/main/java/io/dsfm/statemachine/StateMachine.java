@@ -94,6 +94,11 @@ public interface StateMachine {
      */
     byte[] query(ByteBuffer query);
 
+    /** Like {@link #query(ByteBuffer)}, for answers that depend on the {@linkplain InputContext#caller caller}. */
+    default byte[] query(String caller, ByteBuffer query) {
+        return query(query);
+    }
+
     /**
      * Writes the whole state in the application's snapshot format. Equal states must produce equal bytes in every
      * variant. DSFM saves sessions and timers separately. The instance executes nothing meanwhile, unless it is

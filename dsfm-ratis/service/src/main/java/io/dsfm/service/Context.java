@@ -20,6 +20,15 @@ public interface Context {
     /** The positive id of the caller's session, or 0 in a timer handler. */
     long clientId();
 
+    /**
+     * Who made the call, as the node authenticated it: the name in a client's certificate, or {@code token:} and the subject of
+     * a bearer token. Empty in a timer handler, for an anonymous client, and unless the nodes' {@code callers} setting is on.
+     * This is the only method that a query can use.
+     */
+    default String caller() {
+        return "";
+    }
+
     /** The input's sequence. All inputs of a group, including timers and rejected calls, are numbered 1, 2, 3 and so on. */
     long sequence();
 

@@ -98,7 +98,7 @@ final class Execution implements AutoCloseable {
         if (step instanceof Step.Logged logged) {
             executeLogged(logged);
         } else if (step instanceof Step.Query query) {
-            query(query.bytes());
+            query(query);
         } else if (step instanceof Step.Snapshot snapshot) {
             exchangeSnapshots(snapshot);
         } else if (step instanceof Step.Undo undo) {
@@ -140,7 +140,7 @@ final class Execution implements AutoCloseable {
     }
 
     /** Queries the restored instances too, since a snapshot may omit state that only a query exposes. */
-    private void query(byte[] query) {
+    private void query(Step.Query query) {
         settle();
         queries++;
         byte[] first = originals.get(0).query(query);
@@ -248,7 +248,7 @@ final class Execution implements AutoCloseable {
     String describe(Step step) {
         TestInstance instance = originals.get(0);
         if (step instanceof Step.Query query) {
-            return "answer " + instance.format().formatAnswer(ByteBuffer.wrap(instance.query(query.bytes())));
+            return "answer " + instance.format().formatAnswer(ByteBuffer.wrap(instance.query(query)));
         } else if (step instanceof Step.Snapshot) {
             return "snapshot " + HexFormat.of().formatHex(instance.snapshot());
         }

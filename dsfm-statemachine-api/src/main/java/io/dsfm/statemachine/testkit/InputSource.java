@@ -60,4 +60,9 @@ public interface InputSource {
     default boolean keepsTime() {
         return false;
     }
+
+    /** Returns the caller of the last input or query. The default is anonymous. */
+    default String caller(SeededRandom random) {
+        return "";
+    }
 }

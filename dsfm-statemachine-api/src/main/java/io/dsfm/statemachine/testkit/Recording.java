@@ -1,6 +1,7 @@
 package io.dsfm.statemachine.testkit;
 
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import java.util.function.Predicate;
  * }</pre>
  *
  * <p>An input line may end in {@code cut}, {@code padded}, {@code flipped} or {@code random}, naming its mutation.
+ * The last word of an input or query may name its caller, URL-encoded, as in {@code as=token%3Aann}.
  *
  * <p>Threading: immutable.
  *
@@ -78,6 +80,11 @@ public final class Recording {
     /** The text form, with one line per step. */
     public List<String> lines() {
         return steps.stream().map(StepText::format).toList();
+    }
+
+    /** Returns the suffix that names the caller in the line of an input or query; empty for an anonymous one. */
+    public static String callerSuffix(String caller) {
+        return caller.isEmpty() ? "" : " " + StepText.CALLER + URLEncoder.encode(caller, StandardCharsets.UTF_8);
     }
 
     /** The number of steps. */
@@ -136,6 +143,11 @@ public final class Recording {
         @Override
         public long clientId(SeededRandom random) {
             return given.clientId();
+        }
+
+        @Override
+        public String caller(SeededRandom random) {
+            return given.caller();
         }
 
         @Override

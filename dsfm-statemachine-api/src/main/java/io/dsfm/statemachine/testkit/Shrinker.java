@@ -96,9 +96,9 @@ final class Shrinker {
     private static List<Step> simpler(Step step) {
         if (step instanceof Step.Input input) {
             return List.of(
-                    new Step.Input(Step.When.NEXT, 1, input.bytes(), input.kind()),
-                    new Step.Input(Step.When.NEXT, input.clientId(), input.bytes(), input.kind()),
-                    new Step.Input(input.when(), 1, input.bytes(), input.kind()));
+                    new Step.Input(Step.When.NEXT, 1, input.bytes(), input.kind(), input.caller()),
+                    new Step.Input(Step.When.NEXT, input.clientId(), input.bytes(), input.kind(), input.caller()),
+                    new Step.Input(input.when(), 1, input.bytes(), input.kind(), input.caller()));
         } else if (step instanceof Step.Timers) {
             return List.of(new Step.Timers(new Step.When(1, true, 0), 1));
         } else if (step instanceof Step.Snapshot snapshot) {

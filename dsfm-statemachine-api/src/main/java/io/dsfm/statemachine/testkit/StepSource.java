@@ -104,7 +104,7 @@ final class StepSource {
             throw new IllegalArgumentException("the input source returned an invalid value: clientId=" + clientId
                     + ", stepNanos=" + nanos + ", accepted: clientId 1 or more, stepNanos 0 or more");
         }
-        planned.add(new Step.Input(when(nanos), clientId, bytes, kind));
+        planned.add(new Step.Input(when(nanos), clientId, bytes, kind, inputs.caller(inputRandom)));
         if (kind == Mutation.NONE) {
             undo.noteInput(bytes);
         }
@@ -143,6 +143,6 @@ final class StepSource {
         byte[] query = queries.next(queryRandom);
         byte[] bytes = query == null ? input : query;
         Mutation kind = query == null || random.chance(1, 4) ? Mutation.any(random) : Mutation.NONE;
-        planned.add(new Step.Query(kind.apply(bytes, random)));
+        planned.add(new Step.Query(kind.apply(bytes, random), queries.caller(queryRandom)));
     }
 }

@@ -1,5 +1,8 @@
 package io.dsfm.statemachine.testkit;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -8,18 +11,22 @@ import java.util.Locale;
 /** Parses and formats steps in the syntax of {@link Recording}. */
 final class StepText {
 
+    static final String CALLER = "as=";
     private static final String EMPTY = "-";
     private static final String DEADLINE = "deadline";
 
     private final List<String> words;
     private int at;
+    private String caller = "";
 
     private StepText(String line) {
         this.words = new ArrayList<>();
         int comment = line.indexOf('#');
         for (String word :
                 (comment < 0 ? line : line.substring(0, comment)).strip().split("\\s+", -1)) {
-            if (!word.isEmpty()) {
+            if (word.startsWith(CALLER)) {
+                caller = URLDecoder.decode(word.substring(CALLER.length()), UTF_8);
+            } else if (!word.isEmpty()) {
                 words.add(word);
             }
         }
@@ -48,7 +55,7 @@ final class StepText {
         return switch (verb) {
             case "input" -> input();
             case "timers" -> new Step.Timers(when(), (int) number());
-            case "query" -> new Step.Query(bytes());
+            case "query" -> new Step.Query(bytes(), caller);
             case "snapshot" -> new Step.Snapshot(isUsed(word()), (int) number());
             case "mark" -> new Step.Mark(word());
             case "try" -> attempt();
@@ -72,13 +79,13 @@ final class StepText {
 
     private Step.Input input() {
         if (words.size() - at == 1) {
-            return new Step.Input(Step.When.NEXT, 1, bytes(), Mutation.NONE);
+            return new Step.Input(Step.When.NEXT, 1, bytes(), Mutation.NONE, caller);
         }
         Step.When when = when();
         long clientId = number();
         byte[] bytes = bytes();
         Mutation kind = at < words.size() ? Mutation.valueOf(word().toUpperCase(Locale.ROOT)) : Mutation.NONE;
-        return new Step.Input(when, clientId, bytes, kind);
+        return new Step.Input(when, clientId, bytes, kind, caller);
     }
 
     private Step.When when() {
@@ -122,11 +129,12 @@ final class StepText {
             return "input " + format(input.when()) + " " + input.clientId() + " " + format(input.bytes())
                     + (input.kind() == Mutation.NONE
                             ? ""
-                            : " " + input.kind().name().toLowerCase(Locale.ROOT));
+                            : " " + input.kind().name().toLowerCase(Locale.ROOT))
+                    + Recording.callerSuffix(input.caller());
         } else if (step instanceof Step.Timers timers) {
             return "timers " + format(timers.when()) + " " + timers.limit();
         } else if (step instanceof Step.Query query) {
-            return "query " + format(query.bytes());
+            return "query " + format(query.bytes()) + Recording.callerSuffix(query.caller());
         } else if (step instanceof Step.Snapshot snapshot) {
             return "snapshot " + (snapshot.used() ? "used " : "fresh ") + snapshot.future();
         } else if (step instanceof Step.Mark mark) {

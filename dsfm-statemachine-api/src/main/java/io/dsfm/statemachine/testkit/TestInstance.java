@@ -119,7 +119,7 @@ final class TestInstance implements AutoCloseable {
         output.begin(true);
         int length = input.bytes().length;
         place(input.bytes());
-        context.open(position, input.clientId());
+        context.open(position, input.clientId(), input.caller());
         try {
             machine.execute(context, view, output);
             throwIfFailed();
@@ -140,7 +140,7 @@ final class TestInstance implements AutoCloseable {
 
     void fire(Position position, long timerId) {
         output.begin(false);
-        context.open(position, InputContext.NO_CLIENT);
+        context.open(position, InputContext.NO_CLIENT, "");
         try {
             machine.onTimer(context, timerId, output);
             throwIfFailed();
@@ -159,11 +159,12 @@ final class TestInstance implements AutoCloseable {
         }
     }
 
-    byte[] query(byte[] query) {
+    byte[] query(Step.Query step) {
+        byte[] query = step.bytes();
         place(query);
         byte[] answer;
         try {
-            answer = machine.query(view);
+            answer = machine.query(step.caller(), view);
         } catch (Throwable e) {
             throw threw(Mutation.NONE, e, "a query");
         }
@@ -385,11 +386,13 @@ final class TestInstance implements AutoCloseable {
 
         private final Position position = new Position();
         private long clientId;
+        private String caller = "";
         private int activeVersion;
         private Variant.Replays replays = Variant.Replays.NONE;
         private boolean isOpen;
 
-        void open(Position now, long sender) {
+        void open(Position now, long sender, String name) {
+            caller = name;
             position.set(now);
             clientId = sender;
             isOpen = true;
@@ -421,6 +424,12 @@ final class TestInstance implements AutoCloseable {
         public long clientId() {
             requireOpen();
             return clientId;
+        }
+
+        @Override
+        public String caller() {
+            requireOpen();
+            return caller;
         }
 
         @Override

@@ -75,8 +75,8 @@ public final class TwoVariants implements AutoCloseable {
     public String query(String line) {
         byte[] query = text.parseQuery(line);
         String step = "query " + line;
-        byte[] first = checked(step, () -> instances.get(0).query(query));
-        requireEqual(step, first, checked(step, () -> instances.get(1).query(query)));
+        byte[] first = checked(step, () -> instances.get(0).query(new Step.Query(query, "")));
+        requireEqual(step, first, checked(step, () -> instances.get(1).query(new Step.Query(query, ""))));
         return text.formatAnswer(ByteBuffer.wrap(first));
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class ChildJvmTest {
 
-    private static final Step QUERY = new Step.Query(new byte[] {1});
+    private static final Step QUERY = new Step.Query(new byte[] {1}, "");
 
     @Test
     void whatJavaWritesDoesNotComeBetweenTheAnswers() {

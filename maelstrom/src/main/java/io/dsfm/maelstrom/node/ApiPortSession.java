@@ -24,7 +24,7 @@ final class ApiPortSession implements RequestHandler.Group, AutoCloseable {
 
     /** {@code clients} opens a client with a new client id. */
     ApiPortSession(Supplier<GroupClient> clients) {
-        forwarder = new Forwarder(clients, ForkJoinPool.commonPool());
+        forwarder = new Forwarder(clients, ForkJoinPool.commonPool(), caller -> "");
     }
 
     @Override

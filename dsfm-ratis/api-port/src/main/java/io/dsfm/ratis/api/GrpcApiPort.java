@@ -3,21 +3,27 @@ package io.dsfm.ratis.api;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.api.grpc.GrpcServices;
+import io.dsfm.ratis.api.grpc.TokenInterceptor;
 import io.dsfm.ratis.api.method.MethodTable;
 import io.dsfm.ratis.api.method.Preload;
+import io.dsfm.ratis.api.token.TokenAuthenticator;
 import io.dsfm.ratis.api.transport.Listener;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.metrics.NodeMetric;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.node.api.ApiPort;
 import io.dsfm.ratis.wire.SharedLoops;
 import io.dsfm.ratis.wire.Transport;
+import io.grpc.ServerBuilder;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's API port. One event loop serves the callers' connections and runs the clients of the group, so a call never
@@ -41,26 +47,48 @@ final class GrpcApiPort implements ApiPort {
     private final MethodTable methods;
     private final GrpcServices services;
     private final Listener listener;
+    private final @Nullable TokenAuthenticator tokens;
     private boolean isDraining;
 
-    GrpcApiPort(ApiHost host) throws IOException {
+    GrpcApiPort(ApiHost host) throws IOException, ConfigException {
         Api api = host.api();
         Admission admission = new Admission(api.maxCalls(), api.maxBytes());
         CallMetrics metrics = new CallMetrics(host.metrics());
         forwarder = new Forwarder(
                 () -> GroupClient.connect(
                         host.clientOptions().window(api.maxCalls()).build(), transport()),
-                task -> loop.join().execute(task));
+                task -> loop.join().execute(task),
+                host.callers()::voucher);
         methods = new MethodTable(host, forwarder, metrics::onAnswered);
         Preload.run(methods);
         services = new GrpcServices(host, methods, admission, this::transport);
         metrics.gauge(NodeMetric.API_IN_FLIGHT, admission::calls);
         metrics.gauge(NodeMetric.API_SUBSCRIBERS, services::subscribers);
-        listener = Listener.start(host, methods, admission, services::addTo);
+        Tokens accepted = host.config().network().tokens();
+        tokens = accepted == null ? null : new TokenAuthenticator(accepted, host.callers());
+        try {
+            listener = Listener.start(host, methods, admission, tokens, this::addServices);
+        } catch (IOException | RuntimeException e) {
+            closeTokens();
+            throw e;
+        }
         loop.complete(listener.eventLoop());
         loop.join()
                 .scheduleWithFixedDelay(
                         services::onTick, HEALTH_POLL_MILLIS, HEALTH_POLL_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void addServices(ServerBuilder<?> server) {
+        services.addTo(server);
+        if (tokens != null) {
+            server.intercept(new TokenInterceptor(tokens, methods, loop::join));
+        }
+    }
+
+    private void closeTokens() {
+        if (tokens != null) {
+            tokens.close();
+        }
     }
 
     private Transport transport() {
@@ -79,6 +107,7 @@ final class GrpcApiPort implements ApiPort {
         forwarder.close();
         awaitCalls(LAST_ANSWERS);
         listener.close();
+        closeTokens();
     }
 
     private void stopAccepting() {

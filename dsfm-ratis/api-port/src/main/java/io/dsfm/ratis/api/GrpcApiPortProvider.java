@@ -2,6 +2,7 @@ package io.dsfm.ratis.api;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dsfm.ratis.api.method.TableJson;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.node.api.ApiPort;
 import io.dsfm.ratis.node.api.ApiPortProvider;
@@ -11,9 +12,9 @@ import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonText;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.List;
 
 /** Starts the API port for a node, which finds this class with {@link java.util.ServiceLoader}. */
 public final class GrpcApiPortProvider implements ApiPortProvider {
@@ -22,7 +23,7 @@ public final class GrpcApiPortProvider implements ApiPortProvider {
     public GrpcApiPortProvider() {}
 
     @Override
-    public ApiPort start(ApiHost host) throws IOException {
+    public ApiPort start(ApiHost host) throws IOException, ConfigException {
         return new GrpcApiPort(host);
     }
 

@@ -231,7 +231,8 @@ final class GrpcApiPortTest {
                 () -> {
                     throw new AssertionError("a denied call was forwarded");
                 },
-                Runnable::run);
+                Runnable::run,
+                caller -> "");
         MethodTable methods = new MethodTable(host, unused, (answer, nanos) -> {});
         NettyServerBuilder builder = NettyServerBuilder.forAddress(
                         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

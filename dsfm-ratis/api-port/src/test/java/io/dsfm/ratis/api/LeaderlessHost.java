@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.gateway.CallerPolicy;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
@@ -66,5 +67,10 @@ final class LeaderlessHost implements ApiHost {
 
     int gauge(String name) {
         return ((Number) metrics.getGauges().get(name).getValue()).intValue();
+    }
+
+    @Override
+    public CallerPolicy callers() {
+        return new CallerPolicy(config, "", secret -> false);
     }
 }

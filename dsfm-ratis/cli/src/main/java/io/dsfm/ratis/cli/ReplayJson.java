@@ -86,6 +86,9 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
         if (input.bytes() == null) {
             node.put("timerId", input.number());
         } else {
+            if (!input.caller().isEmpty()) {
+                node.put("caller", input.caller());
+            }
             node.put("clientId", input.clientId())
                     .put("requestNumber", input.number())
                     .put("input", format.formatInput(ByteBuffer.wrap(input.bytes())))

@@ -158,7 +158,8 @@ final class ReplayText implements ReplayReport {
         if (input.bytes() == null) {
             out.println("  input: timer " + input.number());
         } else {
-            out.println("  input of client " + input.clientId() + ", request " + input.number() + ": "
+            out.println("  input of client " + input.clientId() + ", request " + input.number()
+                    + (input.caller().isEmpty() ? "" : ", caller " + input.caller()) + ": "
                     + HexFormat.of().formatHex(input.bytes()));
             out.println("    " + format.formatInput(ByteBuffer.wrap(input.bytes())));
         }

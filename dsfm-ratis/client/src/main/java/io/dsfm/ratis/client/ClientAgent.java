@@ -246,6 +246,7 @@ final class ClientAgent implements NodeLink.Listener {
         }
         session.onMaxInput(link.welcome().getMaxInputBytes());
         session.onSupportsKeys(link.welcome().getSupportsKeys());
+        session.onSupportsVouchers(link.welcome().getSupportsVouchers());
         session.onMaySubmit(!link.welcome().getMayNotSubmit());
         if (link != leader) {
             NodeLink before = source;
@@ -439,7 +440,7 @@ final class ClientAgent implements NodeLink.Listener {
             written = true;
         }
         while (link.isWritable()) {
-            Query query = queries.next();
+            Query query = queries.next(link.welcome().getSupportsVouchers());
             if (query == null) {
                 break;
             }

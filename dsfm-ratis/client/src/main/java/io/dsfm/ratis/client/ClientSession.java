@@ -1,5 +1,6 @@
 package io.dsfm.ratis.client;
 
+import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.proto.MissingRight;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.OutcomeKind;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientSession {
 
+    static final String NO_VOUCHERS =
+            "the leader runs an earlier version of dsfm that does not support callers: upgrade it first";
     private static final String NO_KEYS =
             "the leader runs an earlier version of dsfm that does not support idempotency keys: upgrade it first";
 
@@ -54,6 +57,8 @@ final class ClientSession {
     private boolean isEager = true;
     /** Whether the leader understands idempotency keys. An older one would execute the input and ignore its key. */
     private boolean supportsKeys;
+
+    private boolean supportsVouchers;
 
     ClientSession(long clientId, long correlationId, int window, SubmitQueue queue) {
         this.clientId = clientId;
@@ -107,6 +112,10 @@ final class ClientSession {
 
     void onSupportsKeys(boolean isSupported) {
         supportsKeys = isSupported;
+    }
+
+    void onSupportsVouchers(boolean isSupported) {
+        supportsVouchers = isSupported;
     }
 
     void onMaxInput(int bytes) {
@@ -176,6 +185,8 @@ final class ClientSession {
             }
             if (!supportsKeys && !request.key.isEmpty() && !request.hasFailed()) {
                 fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_KEYS));
+            } else if (!supportsVouchers && !request.voucher.isEmpty() && !request.hasFailed()) {
+                fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_VOUCHERS));
             }
             if (!batch.tryAdd(request)) {
                 break;
@@ -320,6 +331,8 @@ final class ClientSession {
         String what = "request refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail();
         if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
             lose(SessionLoss.of(what, Refusals.right(refusal.getMissingRight()))); // every other request would fail too
+        } else if (refusal.getMethodDenied() && !request.hasFailed() && !request.mayBeExecuted()) {
+            fail(request, new NotPermittedException(request.describe(what), Right.SUBMIT));
         } else if (!request.hasFailed()) {
             fail(request, request.failure(Refusals.reason(refusal), what));
         } else if (request.isSkipSent && refusal.getReason() == RefusalReason.INVALID) {

@@ -106,6 +106,11 @@ public interface GroupClient extends AutoCloseable {
         throw new UnsupportedOperationException("this client cannot read tables: " + getClass());
     }
 
+    /** Internal: runs a query that a node forwards, with a {@link SubmitOptions#voucher}. */
+    default CompletableFuture<byte[]> query(byte[] query, Duration deadline, String voucher) {
+        throw new UnsupportedOperationException("this client cannot forward queries: " + getClass());
+    }
+
     /**
      * Closes the session and the connections. Unanswered requests fail with {@link IndeterminateException}, or with
      * {@link RefusedException} if they were never sent.

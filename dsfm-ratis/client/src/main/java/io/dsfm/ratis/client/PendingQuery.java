@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingQuery extends CompletableFuture<byte[]> {
 
     final byte[] query;
+    final String voucher;
 
     /** In {@link ClientClock} time. */
     final long deadlineNanos;
@@ -23,11 +24,8 @@ final class PendingQuery extends CompletableFuture<byte[]> {
     @Nullable
     TablePage page;
 
-    PendingQuery(byte[] query, long deadlineNanos) {
-        this(query, null, deadlineNanos);
-    }
-
-    PendingQuery(byte[] query, @Nullable TableRequest tables, long deadlineNanos) {
+    PendingQuery(byte[] query, String voucher, @Nullable TableRequest tables, long deadlineNanos) {
+        this.voucher = voucher;
         this.tables = tables;
         this.query = query;
         this.deadlineNanos = deadlineNanos;

@@ -153,14 +153,19 @@ final class PipelinedClient implements GroupClient {
 
     @Override
     public CompletableFuture<byte[]> query(byte[] query, Duration deadline) {
+        return query(query, deadline, "");
+    }
+
+    @Override
+    public CompletableFuture<byte[]> query(byte[] query, Duration deadline, String voucher) {
         requireNonNull(query, "query");
-        return ask(new PendingQuery(query, ClientClock.after(deadline)));
+        return ask(new PendingQuery(query, voucher, null, ClientClock.after(deadline)));
     }
 
     @Override
     public CompletableFuture<TablePage> readTables(TableRequest request, @Nullable Duration deadline) {
         long deadlineNanos = ClientClock.after(requireNonNullElse(deadline, options.deadline()));
-        PendingQuery question = ask(new PendingQuery(new byte[0], request, deadlineNanos));
+        PendingQuery question = ask(new PendingQuery(new byte[0], "", request, deadlineNanos));
         return question.thenApply(answered -> {
             if (question.page == null) {
                 throw new RefusedException("the leader's version of DSFM cannot read tables; upgrade it");

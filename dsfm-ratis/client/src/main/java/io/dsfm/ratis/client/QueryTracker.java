@@ -47,13 +47,18 @@ final class QueryTracker {
 
     /** Returns the next query and marks it as sent; null if there is nothing to send. */
     @Nullable
-    Query next() {
+    Query next(boolean supportsVouchers) {
         while (!toSend.isEmpty()) {
             long id = toSend.remove();
             PendingQuery pending = unanswered.get(id);
-            if (pending != null) {
+            if (pending != null && !supportsVouchers && !pending.voucher.isEmpty()) {
+                unanswered.remove(id);
+                pending.completeExceptionally(
+                        new RefusedException(RefusedException.Reason.KEYS_UNSUPPORTED, ClientSession.NO_VOUCHERS));
+            } else if (pending != null) {
                 Query.Builder query = Query.newBuilder();
                 return (pending.tables == null ? query : query.setTables(pending.tables))
+                        .setVoucher(pending.voucher)
                         .setCorrelationId(id)
                         .setQuery(UnsafeByteOperations.unsafeWrap(pending.query))
                         .build();

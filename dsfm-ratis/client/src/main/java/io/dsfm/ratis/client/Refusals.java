@@ -13,7 +13,7 @@ final class Refusals {
 
     /** Returns a {@link NotPermittedException} if a right is missing, otherwise a plain {@link RefusedException}. */
     static RefusedException exception(Refusal refusal, String message) {
-        Right right = right(refusal.getMissingRight());
+        Right right = refusal.getMethodDenied() ? Right.QUERY : right(refusal.getMissingRight());
         return right == null
                 ? new RefusedException(reason(refusal), message)
                 : new NotPermittedException(message, right);

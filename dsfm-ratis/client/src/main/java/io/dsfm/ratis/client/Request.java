@@ -71,8 +71,10 @@ final class Request extends CompletableFuture<Result> {
     /** Whom the key belongs to; empty for this client's own certificate name. */
     final String caller;
 
+    final String voucher;
+
     Request(byte[] input, Release release, long deadlineNanos) {
-        this(input, release, "", "", deadlineNanos);
+        this(input, release, "", "", "", deadlineNanos);
     }
 
     Request(byte[] input, SubmitOptions options, long deadlineNanos) {
@@ -81,10 +83,12 @@ final class Request extends CompletableFuture<Result> {
                 requireNonNullElse(options.release(), Release.GROUP),
                 requireNonNullElse(options.idempotencyKey(), ""),
                 options.caller(),
+                options.voucher(),
                 deadlineNanos);
     }
 
-    private Request(byte[] input, Release release, String key, String caller, long deadlineNanos) {
+    private Request(byte[] input, Release release, String key, String caller, String voucher, long deadlineNanos) {
+        this.voucher = voucher;
         this.input = requireNonNull(input, "input");
         this.release = requireNonNull(release, "release");
         this.key = key;

@@ -97,7 +97,8 @@ final class SubmitFrame {
         return bytes
                 + (input.length == 0 ? 0 : computeByteArraySize(Submit.INPUT_FIELD_NUMBER, input))
                 + textBytes(Submit.IDEMPOTENCY_KEY_FIELD_NUMBER, request.key)
-                + textBytes(Submit.KEY_OWNER_FIELD_NUMBER, request.caller);
+                + textBytes(Submit.KEY_OWNER_FIELD_NUMBER, request.caller)
+                + textBytes(Submit.VOUCHER_FIELD_NUMBER, request.voucher);
     }
 
     private void writeSubmit(CodedOutputStream out, Request request) throws IOException {
@@ -115,6 +116,7 @@ final class SubmitFrame {
         if (input != null) {
             writeText(out, Submit.IDEMPOTENCY_KEY_FIELD_NUMBER, request.key);
             writeText(out, Submit.KEY_OWNER_FIELD_NUMBER, request.caller);
+            writeText(out, Submit.VOUCHER_FIELD_NUMBER, request.voucher);
         }
     }
 

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  *     under the same key gets the first result without being executed again, through any client of the same caller
  * @param caller the certificate name that the key belongs to; empty for this client's own. Where clients have
  *     certificates, only a node may name another caller
+ * @param voucher Internal: how a node names the caller of a forwarded call; otherwise empty
  */
 public record SubmitOptions(
         @Nullable Release release,
         @Nullable Duration deadline,
         @Nullable String idempotencyKey,
-        String caller) {
+        String caller,
+        String voucher) {
 
     /** The group's release level, the client's deadline, and no idempotency key. */
     public static final SubmitOptions DEFAULT = new SubmitOptions(null, null, null, "");
@@ -38,23 +40,29 @@ public record SubmitOptions(
         }
     }
 
+    /** Creates the options of a client's own call. */
+    public SubmitOptions(
+            @Nullable Release release, @Nullable Duration deadline, @Nullable String idempotencyKey, String caller) {
+        this(release, deadline, idempotencyKey, caller, "");
+    }
+
     /** Returns a copy with this release level. */
     public SubmitOptions withRelease(@Nullable Release value) {
-        return new SubmitOptions(value, deadline, idempotencyKey, caller);
+        return new SubmitOptions(value, deadline, idempotencyKey, caller, voucher);
     }
 
     /** Returns a copy with this deadline. */
     public SubmitOptions withDeadline(@Nullable Duration value) {
-        return new SubmitOptions(release, value, idempotencyKey, caller);
+        return new SubmitOptions(release, value, idempotencyKey, caller, voucher);
     }
 
     /** Returns a copy with this idempotency key. */
     public SubmitOptions withIdempotencyKey(@Nullable String value) {
-        return new SubmitOptions(release, deadline, value, caller);
+        return new SubmitOptions(release, deadline, value, caller, voucher);
     }
 
     /** Returns a copy whose key belongs to this caller. */
     public SubmitOptions withCaller(String value) {
-        return new SubmitOptions(release, deadline, idempotencyKey, value);
+        return new SubmitOptions(release, deadline, idempotencyKey, value, voucher);
     }
 }

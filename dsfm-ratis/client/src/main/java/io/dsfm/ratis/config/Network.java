@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param external the members' addresses for clients outside the group's network, by node id
  * @param api the API port; null (default) for none
  * @param deploy whether the node accepts and runs jars from {@code dsfm deploy}
+ * @param callers whether state machines learn their callers, even without tokens or permissions that name methods
+ * @param tokens the bearer tokens that the API port requires; null (default) for none
  */
 public record Network(
         @Nullable HostPort raft,
@@ -23,7 +25,9 @@ public record Network(
         boolean tunnels,
         Map<String, HostPort> external,
         @Nullable Api api,
-        boolean deploy) {
+        boolean deploy,
+        boolean callers,
+        @Nullable Tokens tokens) {
 
     /** Listens at the advertised addresses. */
     public static final Network DEFAULT = new Network(null, null, null, true, Map.of());
@@ -33,7 +37,7 @@ public record Network(
         external = Map.copyOf(external);
     }
 
-    /** Creates settings that refuse deploys. */
+    /** Creates settings without deploys, callers or tokens. */
     public Network(
             @Nullable HostPort raft,
             @Nullable HostPort client,
@@ -41,7 +45,7 @@ public record Network(
             boolean tunnels,
             Map<String, HostPort> external,
             @Nullable Api api) {
-        this(raft, client, http, tunnels, external, api, false);
+        this(raft, client, http, tunnels, external, api, false, false, null);
     }
 
     /** Creates settings without an API port. */
@@ -56,12 +60,17 @@ public record Network(
 
     /** Returns a copy with the given API port; null for none. */
     public Network withApi(@Nullable Api port) {
-        return new Network(raft, client, http, tunnels, external, port, deploy);
+        return new Network(raft, client, http, tunnels, external, port, deploy, callers, tokens);
     }
 
     /** Returns a copy that accepts or refuses deploys. */
     public Network withDeploy(boolean isEnabled) {
-        return new Network(raft, client, http, tunnels, external, api, isEnabled);
+        return new Network(raft, client, http, tunnels, external, api, isEnabled, callers, tokens);
+    }
+
+    /** Returns a copy with the given {@link #callers} and {@link #tokens}. */
+    public Network withCallers(boolean isOn, @Nullable Tokens accepted) {
+        return new Network(raft, client, http, tunnels, external, api, deploy, isOn, accepted);
     }
 
     /** Returns the node's entry with its listen addresses in place of the advertised ones. */

@@ -166,7 +166,8 @@ public final class NodeConfigReader {
         SessionLimits sessions = sessions(root.section("sessions"), Idempotency.read(root.section("idempotency")));
         Stream stream = stream(root.section("stream"));
         List<Permission> permissions = PermissionReader.read(root);
-        Tls tls = tls(root.sectionIfGiven("tls"), permissions, paths);
+        Tls tls = tls(root.sectionIfGiven("tls"), PermissionReader.select(permissions, false), paths);
+        network = PermissionReader.readCallers(root, network, permissions, paths);
         root.end();
         outside.end();
 

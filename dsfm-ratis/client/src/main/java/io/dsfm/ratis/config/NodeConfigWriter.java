@@ -64,6 +64,7 @@ public final class NodeConfigWriter {
         sessions(lines, config.sessions());
         stream(lines, config.stream());
         tls(lines, config.tls());
+        callers(lines, config.network(), config.tls());
         return lines.text.toString();
     }
 
@@ -232,13 +233,33 @@ public final class NodeConfigWriter {
         lines.add("  key", quoted(tls.key().toString()));
         lines.add("  trust", quoted(tls.trust().toString()));
         lines.add("  client-certificates", name(tls.clientCertificates()));
-        if (!tls.permissions().isEmpty()) {
+    }
+
+    private static void callers(Lines lines, Network network, NodeConfig.@Nullable Tls tls) {
+        List<Permission> permissions = new ArrayList<>(tls == null ? List.of() : tls.permissions());
+        if (network.callers()) {
+            lines.add("callers", quoted("on"));
+        }
+        Tokens tokens = network.tokens();
+        if (tokens != null) {
+            lines.section("tokens");
+            lines.add("  issuer", quoted(tokens.issuer()));
+            lines.add("  audience", quoted(tokens.audience()));
+            lines.add("  keys", quoted(tokens.keys()));
+            lines.add("  refresh", DurationText.format(tokens.refresh()));
+            lines.add("  api-tls", quoted(tokens.apiTls() ? "auto" : "off"));
+            permissions.addAll(tokens.permissions());
+        }
+        if (!permissions.isEmpty()) {
             lines.section("permissions");
         }
-        for (Permission permission : tls.permissions()) {
+        for (Permission permission : permissions) {
             lines.add("  - name", quoted(permission.name()));
             lines.add(
                     "    may", permission.may().stream().map(Right::text).collect(Collectors.joining(", ", "[", "]")));
+            if (!permission.methods().isEmpty()) {
+                lines.add("    methods", "['" + String.join("', '", permission.methods()) + "']");
+            }
         }
     }
 

@@ -3,17 +3,20 @@ package io.dsfm.ratis.config;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
 /**
- * Grants rights to clients whose certificate has a matching name.
+ * Grants rights to clients whose certificate or token has a matching name.
  *
  * @param name a DNS name or URI. {@code *} matches any run of characters, and a name of just {@code *} matches both
- *     kinds. DNS names are case-insensitive
+ *     kinds. DNS names are case-insensitive. Only a name that starts with {@code token:} matches tokens
  * @param may the granted rights; at least one
+ * @param methods the only methods of a service to which {@code submit} and {@code query} apply; empty for all methods
+ *     that no permission names
  */
-public record Permission(String name, Set<Right> may) {
+public record Permission(String name, Set<Right> may, List<String> methods) {
 
     private static final char ANYTHING = '*';
     private static final String EVERYBODY = "*";
@@ -25,6 +28,12 @@ public record Permission(String name, Set<Right> may) {
                     "a permission needs a name and at least one right: name=" + name + ", may=" + may);
         }
         may = Collections.unmodifiableSet(EnumSet.copyOf(may));
+        methods = List.copyOf(methods);
+    }
+
+    /** Creates a permission that names no methods. */
+    public Permission(String name, Set<Right> may) {
+        this(name, may, List.of());
     }
 
     /** Returns the union of the rights that the permissions grant to a certificate name. */
@@ -38,7 +47,8 @@ public record Permission(String name, Set<Right> may) {
         return rights;
     }
 
-    private boolean isFor(String certificateName) {
+    /** Whether the name matches. The caller keeps the permissions of certificates and tokens apart. */
+    public boolean isFor(String certificateName) {
         if (name.equals(EVERYBODY)) {
             return true;
         }

@@ -1,22 +1,30 @@
 package io.dsfm.ratis.config;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code permissions} section of a node's configuration. */
+/** Reads the {@code permissions}, {@code callers} and {@code tokens} sections of a node's configuration. */
 final class PermissionReader {
 
     private static final String KEY = "permissions";
     private static final int PERMISSIONS_MAX = 1_000;
     private static final String ACCEPTED = "a list of 1 to " + PERMISSIONS_MAX + " permissions, each with name and may";
-    private static final Pattern NAME = Pattern.compile("[!-~]{1,255}");
+    private static final Pattern NAME = Pattern.compile("[!-~]{1,255}|token:\\P{Cc}{1,255}");
+    private static final Pattern METHOD = Pattern.compile("\\w+");
+    private static final Pattern ANY = Pattern.compile(".+");
+    private static final Pattern KEYS = Pattern.compile(
+            "(?!.*://).+|https://[\\w\\[]\\S*|http://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?(/\\S*)?");
+    private static final String KEYS_RULE = "the path of a JWKS or PEM file, or the https address of a JWKS";
     private static final String NAME_RULE =
-            "the name in a client's certificate, 1 to 255 visible ASCII characters, or a pattern with '*'";
+            "the name in a client's certificate, 1 to 255 visible ASCII characters, or a pattern with '*', or 'token:' and a subject";
     private static final Pattern RIGHT =
             Pattern.compile(Arrays.stream(Right.values()).map(Right::text).collect(Collectors.joining("|")));
     private static final String RIGHT_RULE =
@@ -29,22 +37,63 @@ final class PermissionReader {
         if (!root.isGiven(KEY)) {
             return List.of();
         }
-        if (!root.isGiven("tls")) {
-            root.reportMissing(
-                    "tls",
-                    "a section with 'client-certificates: required', because permissions are based on client certificates");
-        }
+
         List<YamlSection> sections = root.sections(KEY, PERMISSIONS_MAX, ACCEPTED);
         List<Permission> permissions = new ArrayList<>();
         for (YamlSection section : sections == null ? List.<YamlSection>of() : sections) {
             String name = section.text("name", NAME, NAME_RULE);
             Set<Right> may = rights(section);
+            List<String> methods = section.isGiven("methods") || section.has("methods")
+                    ? section.requiredTexts("methods", PERMISSIONS_MAX, METHOD, "the name of an rpc, such as Cancel")
+                    : List.of();
             section.end();
             if (name != null && !may.isEmpty()) {
-                permissions.add(new Permission(name, may));
+                permissions.add(new Permission(name, may, methods));
             }
         }
+        if (!root.isGiven("tls") && !select(permissions, false).isEmpty()) {
+            root.reportMissing(
+                    "tls",
+                    "a section with 'client-certificates: required', because permissions are based on client certificates"
+                            + (root.isGiven("tokens") ? " unless their name starts with 'token:'" : ""));
+        }
+        if (!root.isGiven("tokens") && !select(permissions, true).isEmpty()) {
+            root.reportMissing("tokens", "a section with issuer, audience and keys, because permissions name tokens");
+        }
         return permissions;
+    }
+
+    /** Returns the permissions of tokens, or those of certificates. */
+    static List<Permission> select(List<Permission> all, boolean ofTokens) {
+        return all.stream()
+                .filter(each -> each.name().startsWith(Tokens.PREFIX) == ofTokens)
+                .toList();
+    }
+
+    /** Returns {@code network} with the settings for callers and tokens. */
+    static Network readCallers(YamlSection root, Network network, List<Permission> all, ConfigPaths paths) {
+        // Helm, like other YAML 1.1 tools, rewrites on and off as true and false.
+        boolean isOn = root.isText("callers", "true")
+                || root.choice("callers", List.of("auto", "on"), "auto").equals("on");
+        YamlSection section = root.sectionIfGiven("tokens");
+        return network.withCallers(isOn, section == null ? null : tokens(section, select(all, true), paths));
+    }
+
+    private static @Nullable Tokens tokens(YamlSection section, List<Permission> permissions, ConfigPaths paths) {
+        String issuer = section.text("issuer", ANY, "the exact value of the claim iss");
+        String audience = section.text("audience", ANY, "a value of the claim aud");
+        String keys = section.text("keys", KEYS, KEYS_RULE);
+        if (keys != null && !Tokens.isAddress(keys)) {
+            keys = Objects.toString(paths.read(section, "keys", KEYS_RULE), null);
+        }
+        Duration refresh =
+                section.duration("refresh", Duration.ofSeconds(1), Duration.ofHours(1), Duration.ofMinutes(1));
+        boolean apiTls = !section.isText("api-tls", "false")
+                && section.choice("api-tls", List.of("auto", "off"), "auto").equals("auto");
+        section.end();
+        return issuer == null || audience == null || keys == null
+                ? null
+                : new Tokens(issuer, audience, keys, refresh, apiTls, permissions);
     }
 
     private static Set<Right> rights(YamlSection section) {

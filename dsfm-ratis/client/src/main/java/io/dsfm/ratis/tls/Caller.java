@@ -4,6 +4,8 @@ import io.dsfm.ratis.config.Right;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identity and rights of a connected client.
@@ -13,8 +15,16 @@ import java.util.Set;
  * @param description the name, or why the certificate has no usable name, for messages
  * @param keyOwner the name that the client's idempotency keys belong to, even if no permissions are configured. Empty
  *     for a node or a client without a certificate: those share their keys, and may name another owner
+ * @param identity the name that state machines see; empty if anonymous
+ * @param methods whether a right of the client applies to a method; null if its rights apply to all
  */
-public record Caller(String name, Set<Right> rights, String description, String keyOwner) {
+public record Caller(
+        String name,
+        Set<Right> rights,
+        String description,
+        String keyOwner,
+        String identity,
+        @Nullable BiPredicate<Right, String> methods) {
 
     /** The caller on a node without permissions; has all rights. */
     public static final Caller ANYBODY = new Caller("", EnumSet.allOf(Right.class), "");
@@ -26,7 +36,7 @@ public record Caller(String name, Set<Right> rights, String description, String 
 
     /** Creates a caller whose idempotency keys belong to its name. */
     public Caller(String name, Set<Right> rights, String description) {
-        this(name, rights, description, name);
+        this(name, rights, description, name, name, null);
     }
 
     /** Whether the client has the given right. */

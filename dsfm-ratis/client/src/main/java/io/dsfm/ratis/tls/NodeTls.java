@@ -276,10 +276,18 @@ public final class NodeTls {
     /**
      * Returns the TLS handlers of a connection to the API port, in pipeline order. The port follows the rules of the
      * client port, and negotiates HTTP/2 or HTTP/1.1 by ALPN.
+     *
+     * @param acceptsTokens whether a client may connect without a certificate that the client port requires
      */
     public ChannelHandler[] apiHandlers(
-            Channel channel, Duration handshake, Function<ChannelHandlerContext, ByteBuf> refusal) {
+            Channel channel,
+            boolean acceptsTokens,
+            Duration handshake,
+            Function<ChannelHandlerContext, ByteBuf> refusal) {
         SslHandler handler = contexts.get().fromClients().newHandler(channel.alloc(), clientHandshakes);
+        if (acceptsTokens && handler.engine().getNeedClientAuth()) {
+            handler.engine().setWantClientAuth(true);
+        }
         handler.engine()
                 .setHandshakeApplicationProtocolSelector((engine, offered) -> Stream.of("h2", "http/1.1")
                         .filter(offered::contains)
@@ -341,9 +349,8 @@ public final class NodeTls {
         String node = AlternativeNames.ofNodeLike(certificate, identities.apply(""));
         if (node != null) {
             // A node's key already allows writing anything to the log, so it has all rights.
-            return permissions.isEmpty()
-                    ? Caller.ANYBODY
-                    : new Caller(node, EnumSet.allOf(Right.class), "name=" + node, "");
+            return new Caller(
+                    permissions.isEmpty() ? "" : node, EnumSet.allOf(Right.class), "name=" + node, "", node, null);
         }
         String name = AlternativeNames.ofClient(certificate);
         if (permissions.isEmpty()) {
@@ -351,7 +358,7 @@ public final class NodeTls {
             String keyOwner = name != null
                     ? name
                     : "subject " + Credentials.name(certificate) + " with " + AlternativeNames.describe(certificate);
-            return new Caller("", Caller.ANYBODY.rights(), "", keyOwner);
+            return new Caller("", Caller.ANYBODY.rights(), "", keyOwner, name == null ? "" : name, null);
         }
         return name == null
                 ? new Caller(

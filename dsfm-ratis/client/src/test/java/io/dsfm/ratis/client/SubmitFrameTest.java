@@ -96,7 +96,8 @@ class SubmitFrameTest {
             if (!request.hasFailed()) {
                 submit.setInput(ByteString.copyFrom(request.input))
                         .setIdempotencyKey(request.key)
-                        .setKeyOwner(request.caller);
+                        .setKeyOwner(request.caller)
+                        .setVoucher(request.voucher);
             }
         }
         return batch.build();
@@ -107,6 +108,7 @@ class SubmitFrameTest {
                 List.of(Release.values()).get(random.nextInt(Release.values().length)),
                 null,
                 random.nextBoolean() ? null : "k".repeat(1 + random.nextInt(255)),
+                CALLERS.get(random.nextInt(CALLERS.size())),
                 CALLERS.get(random.nextInt(CALLERS.size())));
         Request request = new Request(Frames.bytes(random), options, 0);
         request.requestNumber = Frames.number(random);

@@ -117,14 +117,17 @@ final class ConfigurationPageTest {
 
     /** What a node has that is told nothing but what it must be, by key. */
     private static Map<String, String> defaults() throws IOException, ConfigException {
-        NodeConfig config =
-                NodeConfigReader.parse(example() + "tls: {certificate: a, key: b, trust: c}\napi: 'a:1'\n", FILE);
+        NodeConfig config = NodeConfigReader.parse(
+                example()
+                        + "tls: {certificate: a, key: b, trust: c}\napi: 'a:1'\ntokens: {issuer: a, audience: b, keys: c}\n",
+                FILE);
         Map<String, String> defaults = new LinkedHashMap<>();
         defaults.put("members.role", NodeConfigWriter.name(config.self().role())); // written only for observers
         defaults.put(
                 "listen.tunnels", config.network().tunnels() ? "on" : "off"); // written only with other listen settings
         defaults.put("arbiter.digest-interval", "" + config.arbiter().digestInterval()); // written only if changed
         defaults.put("bootstrap", NodeConfigWriter.name(config.bootstrap())); // written only if changed
+        defaults.put("callers", config.network().callers() ? "on" : "auto"); // written only if changed
         Idempotency keys = config.sessions().idempotency(); // written only if changed
         defaults.put("idempotency.min-retention", DurationText.format(keys.minRetention()));
         defaults.put("idempotency.retention", DurationText.format(keys.retention()));

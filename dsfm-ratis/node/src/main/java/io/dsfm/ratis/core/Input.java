@@ -21,6 +21,7 @@ public sealed interface Input {
      * @param length the payload's length; may be 0
      * @param level the release level that the client requests; {@link ReleaseLevel#LOCAL} if it has no preference
      * @param key the idempotency key, or null
+     * @param caller who made the request; empty if that is unknown
      */
     record Submit(
             long clientId,
@@ -32,7 +33,8 @@ public sealed interface Input {
             int length,
             ReleaseLevel level,
             Owner owner,
-            @Nullable RequestKey key)
+            @Nullable RequestKey key,
+            String caller)
             implements Input {
 
         /** Creates a request without an owner, a release level or an idempotency key. */
@@ -54,7 +56,8 @@ public sealed interface Input {
                     length,
                     ReleaseLevel.LOCAL,
                     Owner.NONE,
-                    null);
+                    null,
+                    "");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.core;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The layout is big endian: format (1 byte), timestamp in nanoseconds (8), input count (4), then each input's kind
  * (1) and fields. An input from an authenticated client is preceded by the kind {@code OWNER} (1) and the owner (16).
  * Before that, a submitted input with an idempotency key has the kind {@code KEY} (1) and the key (16).
+ * First of all, one with a caller has the kind {@code CALLER} (1), a length (2) and the name in UTF-8.
  * Decoding does not copy payloads: the batch points into the entry's bytes.
  *
  * <p>Threading: stateless.
@@ -35,6 +38,7 @@ public final class InputBatchCodec {
     static final byte CHANGE_KEY_LIMITS = 9;
     static final byte SKIP_INPUT = 10;
     static final byte CHANGE_COMPACT_KEY_LIMITS = 11;
+    static final byte CALLER = 12;
     /** A separate kind, so that older nodes stop here instead of ignoring the version change. */
     static final byte ACTIVATE = 40;
 
@@ -68,13 +72,14 @@ public final class InputBatchCodec {
     /** Returns the encoded size of an input. */
     public static int sizeBytes(Input input) {
         return input instanceof Input.Submit submit
-                ? submitBytes(submit.owner(), submit.key(), submit.length())
+                ? submitBytes(submit.owner(), submit.key(), submit.caller(), submit.length())
                 : senderBytes(input.owner(), null) + bodyBytes(input);
     }
 
     /** Returns the encoded size of a submitted input with a payload of {@code length} bytes. */
-    public static int submitBytes(Owner owner, @Nullable RequestKey key, int length) {
-        return senderBytes(owner, key) + SUBMIT_BYTES + length;
+    public static int submitBytes(Owner owner, @Nullable RequestKey key, String caller, int length) {
+        int callerBytes = caller.isEmpty() ? 0 : 1 + Short.BYTES + caller.getBytes(UTF_8).length;
+        return callerBytes + senderBytes(owner, key) + SUBMIT_BYTES + length;
     }
 
     private static int senderBytes(Owner owner, @Nullable RequestKey key) {
@@ -114,6 +119,7 @@ public final class InputBatchCodec {
 
     /** Appends an input, except for the payload of a submitted one. */
     public static void write(ByteBuffer out, Input input) {
+        writeCaller(out, input instanceof Input.Submit submit ? submit.caller() : "");
         writeSender(out, input.owner(), input instanceof Input.Submit submit ? submit.key() : null);
         if (input instanceof Input.Submit submit) {
             writeSubmit(
@@ -165,6 +171,14 @@ public final class InputBatchCodec {
         ByteBuffer out = ByteBuffer.allocate(entry.length + sizeBytes(input));
         write(out.put(in.get()).putLong(in.getLong()).putInt(in.getInt() + 1), input);
         return out.put(in).array();
+    }
+
+    /** Appends the caller of a submitted input, if it has one. {@link #writeSender} must follow. */
+    public static void writeCaller(ByteBuffer out, String caller) {
+        if (!caller.isEmpty()) {
+            byte[] name = caller.getBytes(UTF_8);
+            out.put(CALLER).putShort((short) name.length).put(name);
+        }
     }
 
     /** Appends what precedes an input: its idempotency key and its owner, if it has them. */

@@ -110,6 +110,7 @@ final class InputExecutor {
                         next,
                         cursor.timestampNanos(),
                         ahead.clientId(),
+                        ahead.caller(),
                         bytes,
                         ahead.offset(),
                         ahead.length(),
@@ -147,7 +148,7 @@ final class InputExecutor {
         if (other != null) {
             listener.onOutcome(other);
         } else {
-            cursor.nextInput(submit.clientId());
+            cursor.nextInput(submit.clientId(), submit.caller());
             output.begin(true);
             calls.onEnter(MachineCall.Kind.INPUT);
             slot.execute(cursor, view.slice(submit.offset(), submit.length()), output);
@@ -323,7 +324,7 @@ final class InputExecutor {
                 listener.onOutcome(ofTimer(OutcomeKind.SKIPPED, timer, null));
                 continue;
             }
-            cursor.nextInput(InputContext.NO_CLIENT);
+            cursor.nextInput(InputContext.NO_CLIENT, "");
             output.begin(false);
             calls.onEnter(MachineCall.Kind.TIMER);
             byte[] encoded = slot.onTimer(cursor, timer, output);

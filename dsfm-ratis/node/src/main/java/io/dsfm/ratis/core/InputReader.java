@@ -10,6 +10,7 @@ import static io.dsfm.ratis.core.InputBatchCodec.KEY;
 import static io.dsfm.ratis.core.InputBatchCodec.OPEN_SESSION;
 import static io.dsfm.ratis.core.InputBatchCodec.OWNER;
 import static io.dsfm.ratis.core.InputBatchCodec.SUBMIT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -48,6 +49,7 @@ public final class InputReader {
     private ReleaseLevel level = ReleaseLevel.LOCAL;
     private Owner owner = Owner.NONE;
     private @Nullable RequestKey key;
+    private int callerBytes;
 
     InputReader(long index, byte[] entry) {
         this.index = index;
@@ -95,6 +97,14 @@ public final class InputReader {
 
     private void read() {
         byte kind = in.get();
+        callerBytes = 0;
+        if (kind == InputBatchCodec.CALLER) {
+            callerBytes = in.getShort();
+            if (callerBytes <= 0 || callerBytes > in.remaining()) {
+                throw damaged("a caller of " + callerBytes + " bytes");
+            }
+            kind = in.position(in.position() + callerBytes).get();
+        }
         key = null;
         if (kind == KEY) {
             key = new RequestKey(in.getLong(), in.getLong());
@@ -112,8 +122,8 @@ public final class InputReader {
         if (kind == SUBMIT) {
             other = null;
             readSubmit();
-        } else if (key != null) {
-            throw damaged("an idempotency key before an input of kind " + kind);
+        } else if (key != null || callerBytes > 0) {
+            throw damaged((key != null ? "an idempotency key" : "a caller") + " before an input of kind " + kind);
         } else {
             other = readOther(kind);
         }
@@ -219,7 +229,8 @@ public final class InputReader {
                         length,
                         level,
                         owner,
-                        key);
+                        key,
+                        caller());
     }
 
     /** Whether the current input is an {@link Input.Submit}. Only then are the following accessors valid. */
@@ -266,5 +277,9 @@ public final class InputReader {
     @Nullable
     RequestKey key() {
         return key;
+    }
+
+    String caller() {
+        return callerBytes == 0 ? "" : new String(in.array(), start + 1 + Short.BYTES, callerBytes, UTF_8);
     }
 }

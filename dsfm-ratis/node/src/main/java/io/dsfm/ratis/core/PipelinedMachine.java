@@ -20,6 +20,7 @@ public interface PipelinedMachine extends StateMachine {
             long sequence,
             long timestampNanos,
             long clientId,
+            String caller,
             byte[] bytes,
             int offset,
             int length,

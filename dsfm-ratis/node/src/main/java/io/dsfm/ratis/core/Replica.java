@@ -243,9 +243,14 @@ public final class Replica implements AutoCloseable {
 
     /** Runs a query against the current state. Exceptions from the state machine propagate unwrapped. */
     public byte[] query(byte[] query) {
+        return query("", query);
+    }
+
+    /** Answers a query of this caller. */
+    public byte[] query(String caller, byte[] query) {
         inputs.calls.onEnter(MachineCall.Kind.QUERY);
         try {
-            return slot.machine().query(ByteBuffer.wrap(query).asReadOnlyBuffer());
+            return slot.machine().query(caller, ByteBuffer.wrap(query).asReadOnlyBuffer());
         } finally {
             inputs.calls.onExit();
         }
@@ -446,6 +451,11 @@ public final class Replica implements AutoCloseable {
     /** Whether any client id has ever had an owner. */
     public boolean hasOwners() {
         return sessions.hasOwners();
+    }
+
+    /** Whether this replica has executed an input with a caller since it was created. */
+    public boolean hasSeenCaller() {
+        return cursor.hasSeenCaller;
     }
 
     /** Returns the index of the entry that executed an idempotency key, or 0 if the key is not retained. */

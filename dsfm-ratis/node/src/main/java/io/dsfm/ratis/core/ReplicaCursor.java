@@ -24,6 +24,10 @@ final class ReplicaCursor implements InputContext {
     private long sequence;
     private long timestampNanos;
     private long clientId;
+    private String caller = "";
+
+    /** Whether any input so far had a caller. Not replicated state. */
+    boolean hasSeenCaller;
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
     private boolean isReplay = true;
 
@@ -39,7 +43,9 @@ final class ReplicaCursor implements InputContext {
     }
 
     /** Moves to the next input that the state machine executes. */
-    void nextInput(long client) {
+    void nextInput(long client, String name) {
+        caller = name;
+        hasSeenCaller |= !name.isEmpty();
         sequence++;
         clientId = client;
     }
@@ -107,6 +113,11 @@ final class ReplicaCursor implements InputContext {
     @Override
     public long clientId() {
         return clientId;
+    }
+
+    @Override
+    public String caller() {
+        return caller;
     }
 
     void replay(boolean value) {

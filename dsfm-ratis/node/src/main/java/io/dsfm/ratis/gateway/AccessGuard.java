@@ -36,6 +36,10 @@ final class AccessGuard {
         return caller.name();
     }
 
+    Caller caller() {
+        return caller;
+    }
+
     String keyOwner() {
         return caller.keyOwner();
     }

@@ -63,6 +63,11 @@ final class Connection implements OutcomeSink {
         return guard.keyOwner();
     }
 
+    @Override
+    public String identity() {
+        return guard.caller().identity();
+    }
+
     /** Closes this connection because the client id is now attached to another one, which receives its results. */
     void onReplaced(long clientId) {
         closed = true;

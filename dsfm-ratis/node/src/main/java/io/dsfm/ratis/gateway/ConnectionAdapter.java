@@ -8,7 +8,6 @@ import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Pong;
 import io.dsfm.ratis.proto.Refusal;
-import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.wire.ConnectFailure;
 import io.dsfm.ratis.wire.FrameDecoder;
@@ -24,7 +23,6 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Handles the inbound frames of one connection: the handshake, then requests.
@@ -44,6 +42,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     private final RequestAdapter requests;
     private final Subscriptions subscriptions;
     private final AccessGuard guard;
+    private final CallGuard calls;
     private final SubmitReader submits = new SubmitReader();
     private boolean handshakeDone;
     /** Whether the client has asked for a tunnel. This node then serves no requests on the connection. */
@@ -55,10 +54,11 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         this.channel = channel;
         this.decoder = decoder;
         this.gateway = gateway;
-        SubmitGate gate = new SubmitGate(gateway.limits().inputBytes(), this::checkKey);
+        guard = new AccessGuard(gateway.denials());
+        calls = new CallGuard(gateway.node(), guard, gateway.denials());
+        SubmitGate gate = new SubmitGate(gateway.limits().inputBytes(), calls::check);
         publisher = new ConnectionPublisher(
                 channel, gateway.limits().connectionBytes(), gateway.budget(), gateway.metrics(), gateway.warning());
-        guard = new AccessGuard(gateway.denials());
         sink = new Connection(channel, publisher, gate, guard);
         requests = new RequestAdapter(gateway, publisher, sink, gate, channel.alloc());
         subscriptions = new Subscriptions(gateway, publisher, sink);
@@ -121,17 +121,13 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
         return true;
     }
 
-    private @Nullable Refusal checkKey(SubmitReader request) {
-        String denied = guard.whyNotKeyOf(request.keyOwner());
-        if (denied != null) {
-            return SubmitGate.refusal(request, RefusalReason.INVALID, denied);
-        }
-        String unsupported = gateway.node().whyNoKeys();
-        return unsupported == null ? null : SubmitGate.refusal(request, RefusalReason.KEYS_UNSUPPORTED, unsupported);
-    }
-
     private boolean isRefused(ClientFrame frame) {
         List<NodeFrame> refusal = guard.refusal(frame);
+        boolean isCall = frame.hasQuery() && !frame.getQuery().hasTables();
+        Refusal ofQuery = refusal == null && isCall ? calls.check(frame.getQuery()) : null;
+        if (ofQuery != null) {
+            refusal = List.of(NodeFrame.newBuilder().setRefusal(ofQuery).build());
+        }
         if (refusal != null) {
             refusal.forEach(publisher::send);
         }
@@ -185,7 +181,7 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
             openTunnel(hello.getTunnelTo());
         } else {
             if (!handshakeDone) {
-                guard.admit(gateway.callers().apply(channel));
+                guard.admit(gateway.node().identify(gateway.callers().apply(channel)));
                 handshakeDone = true;
                 decoder.shortcut(this::trySubmit);
             }

@@ -38,6 +38,11 @@ public final class Denials {
     public String add(Caller caller, Right needed) {
         String detail = "the right '" + needed.text() + "' is missing: " + caller.description()
                 + "; the nodes' configuration gives rights under 'permissions'";
+        return add(caller, needed, detail);
+    }
+
+    /** Records a denial with this message, and returns the message. */
+    public String add(Caller caller, Right needed, String detail) {
         add(missing(needed), caller.name(), detail);
         return detail;
     }

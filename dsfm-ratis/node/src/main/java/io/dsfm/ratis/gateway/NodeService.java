@@ -25,6 +25,7 @@ import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
+import io.dsfm.ratis.tls.Caller;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,21 @@ public interface NodeService {
     /** Returns why this leader must refuse every idempotency key, or null if it need not or is not the leader. */
     default @Nullable String whyNoKeys() {
         return null;
+    }
+
+    /** Like {@link #whyNoKeys}, for inputs with a caller. */
+    default @Nullable String whyNoCallers() {
+        return null;
+    }
+
+    /** See {@link CallerPolicy#ofConnection}. */
+    default Caller identify(Caller client) {
+        return client;
+    }
+
+    /** See {@link CallerPolicy#isGenuine}. */
+    default boolean isGenuine(String voucher) {
+        return false;
     }
 
     /** Returns why {@link #submit} refused a request. */
@@ -96,7 +112,7 @@ public interface NodeService {
      *
      * @return the answer; fails with {@link RefusedException} if refused, as on any node but the leader
      */
-    CompletableFuture<byte[]> query(byte[] query);
+    CompletableFuture<byte[]> query(String caller, byte[] query);
 
     /**
      * An answer from a non-voting node's local state.
@@ -106,8 +122,8 @@ public interface NodeService {
     record DatedAnswer(byte[] answer, long ageNanos) {}
 
     /** Queries the local state on a non-voting node. On a voter, behaves like {@link #query}. */
-    default CompletableFuture<DatedAnswer> queryHere(byte[] query) {
-        return query(query).thenApply(answer -> new DatedAnswer(answer, 0));
+    default CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
+        return query(caller, query).thenApply(answer -> new DatedAnswer(answer, 0));
     }
 
     /**

@@ -24,6 +24,11 @@ public interface OutcomeSink {
         return "";
     }
 
+    /** Returns the caller of requests without a voucher; empty if anonymous. */
+    default String identity() {
+        return "";
+    }
+
     /** Accepts a released result, which may be buffered until {@link #flush}. */
     void onOutcome(Outcome outcome);
 

@@ -294,6 +294,7 @@ final class RequestAdapter {
         }
         gateway.metrics().queries.mark();
         byte[] bytes = query.getQuery().toByteArray();
+        String caller = CallerPolicy.callerOf(query.getVoucher(), sink);
         if (query.hasTables()) {
             call(
                     id,
@@ -301,9 +302,9 @@ final class RequestAdapter {
                     page -> NodeFrame.newBuilder()
                             .setAnswer(Answer.newBuilder().setCorrelationId(id).setTables(page)));
         } else if (query.getHere()) {
-            call(id, () -> node.queryHere(bytes), answer -> answer(id, answer.answer(), answer.ageNanos()));
+            call(id, () -> node.queryHere(caller, bytes), answer -> answer(id, answer.answer(), answer.ageNanos()));
         } else {
-            call(id, () -> node.query(bytes), answer -> answer(id, answer, 0));
+            call(id, () -> node.query(caller, bytes), answer -> answer(id, answer, 0));
         }
     }
 

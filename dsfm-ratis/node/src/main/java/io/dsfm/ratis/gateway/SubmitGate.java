@@ -28,7 +28,7 @@ final class SubmitGate {
     private static final long NONE = 0;
 
     private final int inputBytes;
-    private final Function<SubmitReader, @Nullable Refusal> keyCheck;
+    private final Function<SubmitReader, @Nullable Refusal> guard;
     private final Long2ObjectHashMap<Client> clients = new Long2ObjectHashMap<>();
 
     private static final class Client {
@@ -38,9 +38,9 @@ final class SubmitGate {
         private long sessionId = NO_SESSION;
     }
 
-    /** Creates the gate. {@code keyCheck} returns the refusal of a well-formed idempotency key, or null. */
-    SubmitGate(int inputBytes, Function<SubmitReader, @Nullable Refusal> keyCheck) {
-        this.keyCheck = keyCheck;
+    /** Creates the gate. {@code guard} returns the refusal of a well-formed request, or null. */
+    SubmitGate(int inputBytes, Function<SubmitReader, @Nullable Refusal> guard) {
+        this.guard = guard;
         this.inputBytes = inputBytes;
     }
 
@@ -98,7 +98,10 @@ final class SubmitGate {
         Refusal refusal = invalid(request);
         if (refusal == null && request.hasKey()) {
             String problem = IdempotencyKeys.problem(request.idempotencyKey(), request.keyOwner());
-            refusal = problem == null ? keyCheck.apply(request) : refusal(request, RefusalReason.INVALID, problem);
+            refusal = problem == null ? null : refusal(request, RefusalReason.INVALID, problem);
+        }
+        if (refusal == null) {
+            refusal = guard.apply(request);
         }
         if (refusal != null) {
             client.refusedFrom = number;

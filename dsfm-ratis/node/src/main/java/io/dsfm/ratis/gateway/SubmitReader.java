@@ -12,6 +12,7 @@ import io.dsfm.ratis.wire.FieldReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 
 /**
  * A flyweight over an encoded {@link SubmitBatch}. It exposes one {@link Submit} at a time without creating it.
@@ -34,6 +35,7 @@ public final class SubmitReader {
     private static final int RELEASE = Submit.RELEASE_FIELD_NUMBER << 3;
     private static final int KEY = Submit.IDEMPOTENCY_KEY_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final int KEY_OWNER = Submit.KEY_OWNER_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
+    private static final int VOUCHER = Submit.VOUCHER_FIELD_NUMBER << 3 | WIRETYPE_LENGTH_DELIMITED;
 
     private final FieldReader fields = new FieldReader();
     private ByteBuf in = Unpooled.EMPTY_BUFFER;
@@ -55,6 +57,8 @@ public final class SubmitReader {
     private int keyBytes;
     private int keyOwnerOffset;
     private int keyOwnerBytes;
+    private int voucherOffset;
+    private int voucherBytes;
 
     SubmitReader() {}
 
@@ -126,6 +130,7 @@ public final class SubmitReader {
         release = 0;
         keyBytes = 0;
         keyOwnerBytes = 0;
+        voucherBytes = 0;
         while (fields.position() < limit) {
             switch (fields.tag(limit)) {
                 case CLIENT_ID -> clientId = fields.varint(limit);
@@ -145,6 +150,10 @@ public final class SubmitReader {
                 case KEY_OWNER -> {
                     keyOwnerBytes = readLength(limit);
                     keyOwnerOffset = skipText(keyOwnerBytes);
+                }
+                case VOUCHER -> {
+                    voucherBytes = readLength(limit);
+                    voucherOffset = skipText(voucherBytes);
                 }
                 default -> throw new FieldReader.UnusualEncoding(fields.position());
             }
@@ -228,5 +237,17 @@ public final class SubmitReader {
 
     public String keyOwner() {
         return keyOwnerBytes == 0 ? "" : in.toString(keyOwnerOffset, keyOwnerBytes, UTF_8);
+    }
+
+    boolean hasVoucher() {
+        return voucherBytes > 0;
+    }
+
+    public String voucher() {
+        return voucherBytes == 0 ? "" : in.toString(voucherOffset, voucherBytes, UTF_8);
+    }
+
+    ByteBuffer input() {
+        return in.nioBuffer(inputBytes == 0 ? start : inputOffset, inputBytes);
     }
 }

@@ -127,7 +127,8 @@ final class Host {
     private void handle(Message message) throws IOException {
         switch (message.type()) {
             case EXECUTE, TIMER -> execute(message);
-            case QUERY, TABLES -> query(message);
+            case QUERY, TABLES -> query("", message);
+            case QUERY_AS -> query(message.readPrefixedText(), message);
             case DIGEST -> link.send(answer.begin(MessageType.DIGEST_IS).putLong(machine.digest()));
             case HAS_WORK -> link.send(answer.begin(MessageType.ANSWER).putByte(machine.hasBackgroundWork() ? 1 : 0));
             case SNAPSHOT -> writeSnapshot();
@@ -159,6 +160,7 @@ final class Host {
         byte flags = message.body().get();
         boolean isDigestDue = (flags & MessageType.DIGEST_FLAG) != 0;
         context.isReplay = (flags & MessageType.REPLAY_FLAG) != 0;
+        context.caller = (flags & MessageType.CALLER_FLAG) == 0 ? "" : message.readPrefixedText();
         output.begin(!isTimer);
         if (isTimer) {
             context.clientId = InputContext.NO_CLIENT;
@@ -183,11 +185,11 @@ final class Host {
         return text.getBuffer().substring(0, Math.min(text.getBuffer().length(), STACK_TRACE_MAX));
     }
 
-    private void query(Message message) throws IOException {
+    private void query(String caller, Message message) throws IOException {
         byte[] found;
         try {
             ByteBuffer body = message.body().slice().asReadOnlyBuffer();
-            found = message.type() == MessageType.QUERY ? machine.query(body) : machine.readTables(body);
+            found = message.type() == MessageType.TABLES ? machine.readTables(body) : machine.query(caller, body);
         } catch (RuntimeException e) {
             fail(e.toString());
             return;
@@ -244,6 +246,7 @@ final class Host {
         private long sequence;
         private long timestampNanos;
         private long clientId;
+        private String caller = "";
         private boolean isReplay;
         private int activeVersion;
 
@@ -275,6 +278,11 @@ final class Host {
         @Override
         public long clientId() {
             return clientId;
+        }
+
+        @Override
+        public String caller() {
+            return caller;
         }
     }
 }

@@ -74,9 +74,13 @@ public final class Message {
         return this;
     }
 
-    private void putPrefixedText(String text) {
+    public Message putPrefixedText(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        putInt(bytes.length).put(bytes, 0, bytes.length);
+        return putInt(bytes.length).put(bytes, 0, bytes.length);
+    }
+
+    String readPrefixedText() throws IOException {
+        return readText(readLength());
     }
 
     /** Reads what {@link #putPairs} wrote. */

@@ -50,6 +50,8 @@ public enum MessageType {
     VERSION(20),
     /** To the host: whether there is background work. The response is an {@link #ANSWER} of one byte. */
     HAS_WORK(21),
+    /** To a host that accepted it in the handshake: a {@link #QUERY} that starts with its caller. */
+    QUERY_AS(22),
     /** To DSFM's own host: read a service's tables. The response is {@link #ANSWER}. */
     TABLES(41);
 
@@ -61,6 +63,9 @@ public enum MessageType {
 
     /** In the flags of {@link #OUTPUT}: the output is a fallback, and is followed by its cause in UTF-8. */
     public static final int FALLBACK_FLAG = 4;
+
+    /** In the flags of {@link #EXECUTE}: the caller precedes the input. Set only for a host that accepted it. */
+    public static final int CALLER_FLAG = 8;
 
     private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[Byte.MAX_VALUE];
 

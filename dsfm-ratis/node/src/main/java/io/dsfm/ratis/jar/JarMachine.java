@@ -64,7 +64,12 @@ public class JarMachine implements StateMachine, AutoCloseable {
 
     @Override
     public byte[] query(ByteBuffer query) {
-        return contextLoader.call(() -> machine.query(query));
+        return query("", query);
+    }
+
+    @Override
+    public byte[] query(String caller, ByteBuffer query) {
+        return contextLoader.call(() -> machine.query(caller, query));
     }
 
     @Override

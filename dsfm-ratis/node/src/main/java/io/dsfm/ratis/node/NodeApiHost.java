@@ -7,7 +7,9 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.gateway.CallerPolicy;
 import io.dsfm.ratis.gateway.Denials;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
@@ -54,7 +56,18 @@ final class NodeApiHost implements ApiHost {
 
     @Override
     public @Nullable NodeTls tls() {
-        return parts.surroundings.tls();
+        Tokens tokens = parts.config.network().tokens();
+        return tokens == null || tokens.apiTls() ? parts.surroundings.tls() : null;
+    }
+
+    @Override
+    public CallerPolicy callers() {
+        return parts.callers;
+    }
+
+    @Override
+    public void onDenied(Caller caller, Right right, String message) {
+        denials.add(caller, right, message);
     }
 
     @Override

@@ -41,6 +41,7 @@ import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.WireProtocol;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -70,12 +71,18 @@ final class NodeBackend implements NodeService {
         directory = new MemberDirectory(
                 parts.config.network(), parts.members::all, parts.surroundings.network()::clientAddresses);
         sessions = new SessionRequests(
-                parts.log, parts.leadership, parts.inputPath, parts.execution, parts.keySupport, compatibility);
+                parts.log,
+                parts.leadership,
+                parts.inputPath,
+                parts.execution,
+                parts.keySupport,
+                parts.callerSupport,
+                compatibility);
         reads = new ReadRequests(
                 node, parts.log, parts.members, parts.leadership, parts.execution, peers.rivals, peers.staleness);
         tables = new TableViews(
                 parts.execution,
-                reads::query,
+                query -> reads.query("", query),
                 parts.join::groupIdText,
                 parts.store.directory().temporary(),
                 TableViews.IDLE);
@@ -95,6 +102,7 @@ final class NodeBackend implements NodeService {
                         WireProtocol.clientFrameBytes(parts.config.limits().inputBytes()))
                 .setMaxInputBytes(parts.config.limits().inputBytes())
                 .setSupportsKeys(true)
+                .setSupportsVouchers(true)
                 .setSupportsHistory(true)
                 .setSupportsDeploy(true)
                 .setLeader(leader())
@@ -120,6 +128,22 @@ final class NodeBackend implements NodeService {
     @Override
     public @Nullable String whyNoKeys() {
         return parts.log.isLeaderReady() ? parts.keySupport.refusal() : null;
+    }
+
+    @Override
+    public @Nullable String whyNoCallers() {
+        String why = parts.callerSupport.refusal();
+        return why != null && parts.log.isLeaderReady() ? why : null;
+    }
+
+    @Override
+    public Caller identify(Caller client) {
+        return parts.callers.ofConnection(client);
+    }
+
+    @Override
+    public boolean isGenuine(String voucher) {
+        return parts.callers.isGenuine(voucher);
     }
 
     @Override
@@ -153,8 +177,8 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public CompletableFuture<byte[]> query(byte[] query) {
-        return reads.query(query);
+    public CompletableFuture<byte[]> query(String caller, byte[] query) {
+        return reads.query(caller, query);
     }
 
     @Override
@@ -163,8 +187,8 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public CompletableFuture<DatedAnswer> queryHere(byte[] query) {
-        return reads.queryHere(query);
+    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
+        return reads.queryHere(caller, query);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.release.CallerQuery;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
@@ -126,7 +127,8 @@ final class NodeEvents implements RaftListener, Execution.Listener {
 
     @Override
     public CompletableFuture<byte[]> onQuery(byte[] query) {
-        return parts.execution.release().query(query);
+        CallerQuery asked = CallerQuery.decode(query);
+        return parts.execution.release().query(asked.caller(), asked.query());
     }
 
     @Override

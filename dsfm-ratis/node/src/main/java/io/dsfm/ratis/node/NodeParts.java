@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.disk.DiskFault;
+import io.dsfm.ratis.gateway.CallerPolicy;
 import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.election.Leadership;
@@ -58,6 +59,7 @@ import io.dsfm.ratis.node.upgrade.VersionArchive;
 import io.dsfm.ratis.node.upgrade.VersionChange;
 import io.dsfm.ratis.node.upgrade.shadow.Shadows;
 import io.dsfm.ratis.peer.Introduction;
+import io.dsfm.ratis.preflight.MethodCheck;
 import io.dsfm.ratis.raft.LeaderLease;
 import io.dsfm.ratis.raft.PeerWiring;
 import io.dsfm.ratis.raft.ReplicationDelay;
@@ -116,6 +118,8 @@ final class NodeParts {
     final InputPath inputPath;
     final Readiness readiness;
     final KeySupport keySupport;
+    final KeySupport callerSupport;
+    final CallerPolicy callers;
     final StopNotices stopNotices = new StopNotices();
 
     private final StoredState stored;
@@ -149,6 +153,8 @@ final class NodeParts {
         this.surroundings = surroundings;
         this.fatal = fatal;
         config = stored.config();
+        callers = new CallerPolicy(config, surroundings.network().secret(), surroundings.network()::isSecret);
+        MethodCheck.require(callers.reserved(), () -> builds.schema(builds.version()));
         members = stored.members();
         recovery = stored.recovery();
         join = stored.join();
@@ -200,6 +206,7 @@ final class NodeParts {
                 () -> view.progress().timestampNanos());
         keySupport = keySupport(1, () -> view.progress().keys().isUsed());
         compactKeySupport = keySupport(2, () -> view.progress().keys().limits().isCompact());
+        callerSupport = keySupport(3, () -> view.progress().hasSeenCaller());
         LeaderInputs leaderInputs = new LeaderInputs(
                 settings(), () -> keyLimits(view.progress().keys()), view, clock::now, System::nanoTime);
         inputPath = new InputPath(
@@ -293,6 +300,11 @@ final class NodeParts {
         return usage.hasRoomUnder(older) || !compactKeySupport.isSupported() ? older : limits;
     }
 
+    /** Describes the methods that permissions name and the active version lacks. */
+    List<String> unknownMethods() {
+        return MethodCheck.warnings(callers.reserved(), () -> builds.schema(versions.version()));
+    }
+
     private Settings settings() {
         NodeConfig.SessionLimits sessions = config.sessions();
         return new Settings(
@@ -341,6 +353,7 @@ final class NodeParts {
             keySupport.remember();
             compactKeySupport.remember();
             deploySupport.remember();
+            callerSupport.remember();
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
                 stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
                 versions.run();

@@ -85,13 +85,14 @@ final class NodePorts {
         NodeConfig config = parts.config;
         Api settings = config.api();
         if (settings != null) {
-            api = ApiPorts.start(new NodeApiHost(parts, builds, clients.denials()));
+            NodeApiHost host = new NodeApiHost(parts, builds, clients.denials());
+            api = ApiPorts.start(host);
             LOG.info(
                     "API port started: node={}, group={}, address={}, tls={}",
                     config.node(),
                     config.group(),
                     settings.address(),
-                    config.tls() != null);
+                    host.tls() != null);
         }
     }
 
@@ -183,7 +184,8 @@ final class NodePorts {
         DataStatus data = new DataStatus(parts.versions, parts.store, parts.snapshotProblems, parts.skips);
         GroupStatus group =
                 new GroupStatus(parts.config, parts.log, parts.members, peers.changes, peers.catchUp, parts.learners);
-        Consumer<Status.Builder> clients = status -> describeClients(status, parts.config, compatibility);
+        Consumer<Status.Builder> clients =
+                status -> describeClients(status.addAllWarnings(parts.unknownMethods()), parts.config, compatibility);
         List<Consumer<Status.Builder>> sections = List.of(health::describe, clients, data::describe, group::describe);
         return new StatusReader(parts.log, parts.execution, parts.digests, parts.shadows, parts.metrics, sections);
     }

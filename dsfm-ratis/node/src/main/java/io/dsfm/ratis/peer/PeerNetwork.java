@@ -18,8 +18,18 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public interface PeerNetwork extends AutoCloseable {
 
-    /** This build's support for idempotency keys: 0 is none, 1 is snapshot format 3, 2 is format 4, and 3 adds deployed jars. */
+    /** What this build reads: 1 is idempotency keys, 2 adds their compact form, and 3 adds deployed jars and callers. */
     int KEYS_VERSION = 3;
+
+    /** The random secret that this node tells only its peers, to prove itself on their client ports; empty for none. */
+    default String secret() {
+        return "";
+    }
+
+    /** Whether this is the {@link #secret} of this node, or one from a peer's last handshake. */
+    default boolean isSecret(String text) {
+        return false;
+    }
 
     /** Sets what this node declares in the handshake, if the network has one. Called before {@link #start}. */
     default void introduce(Introduction node) {}

@@ -74,7 +74,7 @@ public final class ExposureCheck {
         NodeConfig.Tls tls = config.tls();
         NodeConfig.Member self = config.listening();
         Api api = config.api();
-        HostPort apiAddress = api == null ? null : api.address();
+        HostPort apiAddress = api == null || config.network().tokens() != null ? null : api.address();
         if (tls == null) {
             List<HostPort> open = nonLoopback(self.raftAddress(), self.clientAddress(), apiAddress);
             return open.isEmpty()
@@ -99,6 +99,7 @@ public final class ExposureCheck {
         HostPort http = config.listening().httpAddress();
         NodeConfig.Tls tls = config.tls();
         return http != null
+                && config.network().tokens() == null
                 && nonLoopback(http).isEmpty()
                 && (tls == null || tls.permissions().isEmpty());
     }

@@ -15,8 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param clientId the sender; 0 for a timer
  * @param number the request number, or the timer id
  * @param bytes the payload; null for a timer
+ * @param caller who made the request; empty if the log does not say
  */
-public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes) {
+public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes, String caller) {
+
+    /** Creates an input without a caller. */
+    public ReplayedInput(long clientId, long number, byte @Nullable [] bytes) {
+        this(clientId, number, bytes, "");
+    }
 
     /** Whether the input is a timer firing. */
     public boolean isTimer() {
@@ -64,7 +70,8 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes)
             return new ReplayedInput(
                     submit.clientId(),
                     submit.requestNumber(),
-                    Arrays.copyOfRange(bytes, submit.offset(), submit.offset() + submit.length()));
+                    Arrays.copyOfRange(bytes, submit.offset(), submit.offset() + submit.length()),
+                    submit.caller());
         }
         Input.OpenSession open = (Input.OpenSession) input;
         return new ReplayedInput(open.clientId(), 0, new byte[0]);

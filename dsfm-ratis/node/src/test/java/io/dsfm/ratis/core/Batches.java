@@ -43,7 +43,8 @@ final class Batches {
                 input.length,
                 ReleaseLevel.LOCAL,
                 owner,
-                key));
+                key,
+                ""));
     }
 
     Batches skip(long clientId, long sessionId, long number) {
@@ -52,7 +53,7 @@ final class Batches {
 
     Batches skip(long clientId, long sessionId, long number, Owner owner) {
         return add(new Input.Submit(
-                clientId, sessionId, number, 0, true, bytes.size(), 0, ReleaseLevel.LOCAL, owner, null));
+                clientId, sessionId, number, 0, true, bytes.size(), 0, ReleaseLevel.LOCAL, owner, null, ""));
     }
 
     Batches add(Input input) {

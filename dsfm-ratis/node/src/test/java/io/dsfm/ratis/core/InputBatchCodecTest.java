@@ -75,7 +75,7 @@ final class InputBatchCodecTest {
     void aSenderStandsBeforeItsInputAndNobodyTakesNoRoom() {
         Owner owner = new Owner(0x1122, 0x3344);
         List<Input> inputs = List.of(
-                new Input.Submit(1, 2, 3, 4, false, 0, 1, ReleaseLevel.LOCAL, owner, null),
+                new Input.Submit(1, 2, 3, 4, false, 0, 1, ReleaseLevel.LOCAL, owner, null, ""),
                 new Input.OpenSession(5, 6, owner),
                 new Input.KeepAlive(7, 8, Owner.NONE),
                 new Input.CloseSession(9, 10, owner));
@@ -107,7 +107,7 @@ final class InputBatchCodecTest {
     void anIdempotencyKeyStandsBeforeTheSender() {
         RequestKey key = RequestKey.of("alice", "k");
         Input limits = new Input.ChangeKeyLimits(new KeyLimits(5, 6, 7));
-        Input keyed = new Input.Submit(1, 2, 3, 4, false, 0, 1, ReleaseLevel.LOCAL, new Owner(8, 9), key);
+        Input keyed = new Input.Submit(1, 2, 3, 4, false, 0, 1, ReleaseLevel.LOCAL, new Owner(8, 9), key, "");
 
         byte[] bytes = encode(17, List.of(limits, keyed), new byte[] {0x55});
 
@@ -291,9 +291,22 @@ final class InputBatchCodecTest {
                                     random.nextInt(100),
                                     ReleaseLevel.LOCAL,
                                     owner(random),
-                                    null);
+                                    null,
+                                    "");
                     });
         }
         return inputs;
+    }
+
+    @Test
+    void aCallerStandsFirstAndAppliesToOneInput() {
+        Input named = new Input.Submit(1, 2, 3, 4, false, 0, 0, ReleaseLevel.LOCAL, new Owner(8, 9), null, "zoë");
+        byte[] bytes = encode(17, List.of(named, new Input.Submit(1, 2, 4, 0, false, 0, 0)), new byte[0]);
+
+        assertThat(java.util.HexFormat.of().formatHex(bytes))
+                .startsWith("01" + "0000000000000011" + "00000002" + "0c" + "0004" + "7a6fc3ab" + "07");
+        assertThat(InputBatchCodec.decode(1, INDEX, bytes).inputs())
+                .extracting(input -> ((Input.Submit) input).caller())
+                .containsExactly("zoë", "");
     }
 }

@@ -279,6 +279,7 @@ final class KeyTest {
                 long sequence,
                 long timestampNanos,
                 long clientId,
+                String caller,
                 byte[] bytes,
                 int offset,
                 int length,

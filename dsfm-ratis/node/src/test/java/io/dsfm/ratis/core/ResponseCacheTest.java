@@ -54,7 +54,7 @@ final class ResponseCacheTest {
         cache.dropThrough(acknowledged, cursor.timestampNanos());
         expected.removeIf(response -> response.requestNumber() <= acknowledged);
 
-        cursor.nextInput(1);
+        cursor.nextInput(1, "");
         byte[] output = new byte[random.nextInt(10) == 0 ? random.nextInt(1_024) : random.nextInt(40)];
         random.nextBytes(output);
         Response response = new Response(

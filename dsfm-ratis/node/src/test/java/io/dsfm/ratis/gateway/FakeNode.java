@@ -303,7 +303,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<byte[]> query(byte[] query) {
+    public CompletableFuture<byte[]> query(String caller, byte[] query) {
         return leads()
                 ? CompletableFuture.completedFuture(query)
                 : CompletableFuture.failedFuture(new RefusedException(refusal()));

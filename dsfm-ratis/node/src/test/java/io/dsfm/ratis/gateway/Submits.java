@@ -49,6 +49,7 @@ public final class Submits {
                     .setReleaseValue(request.release())
                     .setIdempotencyKey(request.idempotencyKey())
                     .setKeyOwner(request.keyOwner())
+                    .setVoucher(request.voucher())
                     .build());
         }
         return messages;

@@ -115,7 +115,7 @@ public final class LedgerRelease {
                     for (List<long[]> kept = new ArrayList<>(); RULES.contains("greedy") && text.equals("grow"); ) {
                         kept.add(new long[1 << 20]);
                     }
-                    count += RULES.contains("wrong") && text.equals("odd") ? 2 : 1;
+                    count += RULES.contains("wrong") && (text.equals("odd") || context.caller().equals("odd #1")) ? 2 : 1;
                     digest = Digest64.append(digest, bytes, 0, bytes.length);
                     if (context.activeVersion() > 1 && text.startsWith("pay")) {
                         fees++;

@@ -102,7 +102,7 @@ final class ExecutionTest extends ExecutionFixture {
         submit(1, 2, 1);
         awaitExecuted(2);
         execution.onLeader(1, true);
-        CompletableFuture<byte[]> held = execution.release().query(new byte[1]);
+        CompletableFuture<byte[]> held = execution.release().query("", new byte[1]);
         drainedTasks();
         drained();
         assertThat(held).as("its state may not be shown yet").isNotDone();

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.LedgerMachine.input;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.dsfm.ratis.client.ClientOptions;
@@ -158,6 +159,21 @@ final class ForeignClientTest {
                 assertThat(mallory.await(frame -> !frame.hasLeaderChanged()))
                         .as("the first that mallory hears of since")
                         .matches(NodeFrame::hasPong);
+            }
+        }
+    }
+
+    @Test
+    void noCallerEntersTheLogUntilEveryMemberReadsIt() throws Exception {
+        try (TestGroup group =
+                group().configure(config -> config.with(config.network().withCallers(true, null)))) {
+            group.partition().withHeapKeys.addAll(List.of("n1", "n2", "n3"));
+            try (GroupClient alice = client(group.start(), "alice")) {
+                assertThatThrownBy(alice.submit(new byte[] {'a'})::join)
+                        .hasMessageContaining("does not support callers");
+
+                group.partition().withHeapKeys.clear();
+                assertThat(alice.submit(new byte[] {'b'}).join().sequence()).isEqualTo(1);
             }
         }
     }

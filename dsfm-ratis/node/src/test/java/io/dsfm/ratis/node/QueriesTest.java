@@ -159,7 +159,7 @@ final class QueriesTest {
         TestGroup.eventually("executed", () -> instances.get(0).progress().index() == 2);
         releasedBy.clear();
 
-        CompletableFuture<byte[]> answer = release.query(new byte[0]);
+        CompletableFuture<byte[]> answer = release.query("", new byte[0]);
 
         assertThat(releasedBy).doesNotContain(Thread.currentThread());
         release.drain();
@@ -168,7 +168,7 @@ final class QueriesTest {
 
     /** Asks, as a thread of Ratis's, and has the release thread's work done. */
     private CompletableFuture<byte[]> query() {
-        CompletableFuture<byte[]> answer = release.query(new byte[0]);
+        CompletableFuture<byte[]> answer = release.query("", new byte[0]);
         release.drain();
         return answer;
     }
@@ -236,7 +236,8 @@ final class QueriesTest {
                     input.length,
                     ReleaseLevel.LOCAL,
                     Owner.NONE,
-                    null));
+                    null,
+                    ""));
             bytes.writeBytes(input);
         }
         append(InputBatch.of(1, index, 0, inputs, bytes.toByteArray()));

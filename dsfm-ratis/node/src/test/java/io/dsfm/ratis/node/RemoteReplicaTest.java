@@ -119,7 +119,7 @@ final class RemoteReplicaTest {
     }
 
     private static Input sent(long number, int length, Owner sender) {
-        return new Input.Submit(1, 1, number, 0, false, 0, length, ReleaseLevel.LOCAL, sender, null);
+        return new Input.Submit(1, 1, number, 0, false, 0, length, ReleaseLevel.LOCAL, sender, null, "");
     }
 
     @Test

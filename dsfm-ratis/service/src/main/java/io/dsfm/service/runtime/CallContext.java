@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.helpers.NOPLogger;
 
@@ -32,6 +33,11 @@ final class CallContext implements Context {
     private long sequence;
     private boolean isReplay;
 
+    /** Asked only if the handler asks, because older nodes lack {@link InputContext#caller}. Null in a query. */
+    private @Nullable InputContext current;
+
+    private String queryCaller = "";
+
     CallContext(Definition definition, Access access, SystemTables system, Effects effects) {
         this.definition = definition;
         this.access = access;
@@ -39,7 +45,13 @@ final class CallContext implements Context {
         this.effects = effects;
     }
 
+    void onQuery(String caller) {
+        current = null;
+        queryCaller = caller;
+    }
+
     void onInput(InputContext input) {
+        current = input;
         timestampNanos = input.timestampNanos();
         clientId = input.clientId();
         sequence = input.sequence();
@@ -62,6 +74,14 @@ final class CallContext implements Context {
     public long clientId() {
         requireCall();
         return clientId;
+    }
+
+    @Override
+    public String caller() {
+        if (!access.isIn(Access.Phase.QUERY)) {
+            requireCall();
+        }
+        return current == null ? queryCaller : current.caller();
     }
 
     @Override
@@ -156,7 +176,8 @@ final class CallContext implements Context {
     private void requireCall() {
         if (!access.isIn(Access.Phase.COMMAND)) {
             throw new IllegalStateException(
-                    "a Context can be used only during a command or timer handler, and only on its thread");
+                    "a Context can be used only during a command or timer handler, and only on its thread"
+                            + "; a query can use only caller()");
         }
     }
 }

@@ -139,11 +139,12 @@ final class Dispatcher {
         effects.publish(outputs);
     }
 
-    byte[] query(ByteBuffer bytes) {
-        return query(bytes, failures::logFailedQuery);
+    byte[] query(String caller, ByteBuffer bytes) {
+        return query(caller, bytes, failures::logFailedQuery);
     }
 
-    byte[] query(ByteBuffer bytes, BiConsumer<String, Throwable> onFailure) {
+    byte[] query(String caller, ByteBuffer bytes, BiConsumer<String, Throwable> onFailure) {
+        context.onQuery(caller);
         rows.requireUsable();
         String method = "";
         try {

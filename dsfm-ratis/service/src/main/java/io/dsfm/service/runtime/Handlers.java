@@ -89,7 +89,7 @@ final class Handlers {
         String expected = "; expected: public " + rpc.getOutputType().getName() + " "
                 + HandlerNames.conventional(rpc.getName()) + "("
                 + rpc.getInputType().getName()
-                + (isQuery ? " request), without a Context since it is a query" : " request[, Context context])");
+                + " request[, Context context])";
         if (candidates.isEmpty()) {
             problems.add(subject + " has no handler" + expected);
         } else if (matching.isEmpty()) {
@@ -160,7 +160,6 @@ final class Handlers {
 
     private static boolean handles(Method method, MethodDescriptor rpc) {
         return takes(method, Context.class)
-                && !(Schema.isQuery(rpc) && method.getParameterCount() == 2)
                 && isClassOf(method.getParameterTypes()[0], rpc.getInputType())
                 && isClassOf(method.getReturnType(), rpc.getOutputType());
     }

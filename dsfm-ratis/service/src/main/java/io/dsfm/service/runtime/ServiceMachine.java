@@ -73,12 +73,17 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     @Override
     public byte[] query(ByteBuffer query) {
-        return dispatcher.query(query);
+        return query("", query);
+    }
+
+    @Override
+    public byte[] query(String caller, ByteBuffer query) {
+        return dispatcher.query(caller, query);
     }
 
     /** Answers a query, and passes a handler's unexpected exception to {@code onFailure} instead of logging it. */
-    public byte[] query(ByteBuffer query, Consumer<Throwable> onFailure) {
-        return dispatcher.query(query, (method, cause) -> onFailure.accept(cause));
+    public byte[] query(String caller, ByteBuffer query, Consumer<Throwable> onFailure) {
+        return dispatcher.query(caller, query, (method, cause) -> onFailure.accept(cause));
     }
 
     /** No node calls this for a service. {@code dsfm dev} does, after an edit that may have changed an index. */

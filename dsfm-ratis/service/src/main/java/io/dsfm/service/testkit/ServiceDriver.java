@@ -35,7 +35,8 @@ final class ServiceDriver implements AutoCloseable {
 
     private record Timer(long deadlineNanos, long id) {}
 
-    private record Input(long index, long sequence, long timestampNanos, long clientId, int activeVersion)
+    private record Input(
+            long index, long sequence, long timestampNanos, long clientId, String caller, int activeVersion)
             implements InputContext {}
 
     private final Map<Long, Timer> timersById = new HashMap<>();
@@ -85,13 +86,13 @@ final class ServiceDriver implements AutoCloseable {
     }
 
     /** Executes a command or a query. */
-    Reply call(MethodDescriptor method, byte[] bytes, long clientId) {
+    Reply call(MethodDescriptor method, byte[] bytes, long clientId, String caller) {
         ByteBuffer input = ByteBuffer.wrap(bytes).asReadOnlyBuffer();
         Output output = new Output();
         if (Schema.isQuery(method)) {
-            output.reply(machine.query(input, output::markFailed));
+            output.reply(machine.query(caller, input, output::markFailed));
         } else {
-            machine.execute(next(clientId), input, output);
+            machine.execute(next(clientId, caller), input, output);
         }
         output.throwIfFailed(method.getName());
         return Reply.decode(ByteBuffer.wrap(output.reply));
@@ -100,7 +101,7 @@ final class ServiceDriver implements AutoCloseable {
     /** Fires the earliest timer at its deadline, unless that is after {@code endNanos}. Returns whether it did. */
     boolean tryFire(long endNanos) {
         while (machine.hasBackgroundWork()) {
-            machine.onTimer(next(InputContext.NO_CLIENT), ServiceMachine.BACKGROUND_TIMER_ID, new Output());
+            machine.onTimer(next(InputContext.NO_CLIENT, ""), ServiceMachine.BACKGROUND_TIMER_ID, new Output());
         }
         if (timers.isEmpty() || nextDeadlineNanos() > endNanos) {
             return false;
@@ -109,7 +110,7 @@ final class ServiceDriver implements AutoCloseable {
         Output output = new Output();
         output.cancelTimer(timer.id());
         moveTo(timer.deadlineNanos());
-        machine.onTimer(next(InputContext.NO_CLIENT), timer.id(), output);
+        machine.onTimer(next(InputContext.NO_CLIENT, ""), timer.id(), output);
         output.throwIfFailed("timer " + timer.id());
         return true;
     }
@@ -146,9 +147,9 @@ final class ServiceDriver implements AutoCloseable {
         machine.close();
     }
 
-    private Input next(long clientId) {
+    private Input next(long clientId, String caller) {
         sequence++;
-        return new Input(sequence, sequence, nowNanos, clientId, provider.specificationVersion());
+        return new Input(sequence, sequence, nowNanos, clientId, caller, provider.specificationVersion());
     }
 
     private final class Output implements Outputs {

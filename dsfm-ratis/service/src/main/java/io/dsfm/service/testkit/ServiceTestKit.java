@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -50,6 +51,8 @@ public final class ServiceTestKit {
     private final List<Workload.Example> examples = new ArrayList<>();
     private final List<String> allowed = new ArrayList<>();
     private final List<Consumer<StateMachineTestKit>> settings = new ArrayList<>();
+    private final List<String> callers = new ArrayList<>();
+    private String exampleCaller = "";
     private boolean isReplay;
     private long seed = 1;
     private int count = DEFAULT_COUNT;
@@ -96,14 +99,24 @@ public final class ServiceTestKit {
     /** Adds an example request. The run starts with the examples in order, and later repeats and varies them. */
     public ServiceTestKit example(String method, Message request) {
         MethodDescriptor rpc = Calls.method(heap, method);
-        examples.add(Workload.Example.of(rpc, Calls.encode(rpc, request)));
+        examples.add(Workload.Example.of(rpc, exampleCaller, Calls.encode(rpc, request)));
         return this;
     }
 
     /** Like {@link #example(String, Message)}, with the request in JSON. */
     public ServiceTestKit example(String method, String json) {
         MethodDescriptor rpc = Calls.method(heap, method);
-        examples.add(Workload.Example.of(rpc, Calls.encode(heap, rpc, json)));
+        examples.add(Workload.Example.of(rpc, exampleCaller, Calls.encode(heap, rpc, json)));
+        return this;
+    }
+
+    /**
+     * Adds a caller, such as {@code token:ann}, who also makes the examples that follow. Each generated call comes from one
+     * of the added callers. By default, all calls are anonymous.
+     */
+    public ServiceTestKit caller(String name) {
+        exampleCaller = Objects.requireNonNull(name, "name");
+        callers.add(name);
         return this;
     }
 
@@ -153,8 +166,8 @@ public final class ServiceTestKit {
         Workload workload = Workload.generate(
                 heap,
                 isReplay
-                        ? new Workload.Plan(seed, 0, weights, List.of(), allowed)
-                        : new Workload.Plan(seed, count, weights, examples, allowed));
+                        ? new Workload.Plan(seed, 0, weights, List.of(), allowed, callers)
+                        : new Workload.Plan(seed, count, weights, examples, allowed, callers));
         // The heap engine goes first and alone, since shrinking a counterexample creates thousands of instances.
         workload.throwIfFailed(kit(workload, List.of(heap), count));
         TestKitReport checks = kit(workload, List.of(heap), count).run();

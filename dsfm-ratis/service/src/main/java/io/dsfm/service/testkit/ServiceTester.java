@@ -16,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Runs a service without nodes, for example-based tests.
@@ -45,6 +46,7 @@ public final class ServiceTester implements AutoCloseable {
 
     private final ServiceDriver driver;
     private long clientId = 1;
+    private String caller = "";
 
     private ServiceTester(Class<?> service, String engine) {
         this.driver = new ServiceDriver((ServiceProvider) Services.variant(service, engine));
@@ -97,7 +99,7 @@ public final class ServiceTester implements AutoCloseable {
         if (!Schema.isQuery(method)) {
             driver.events().clear();
         }
-        Reply reply = driver.call(method, bytes, clientId);
+        Reply reply = driver.call(method, bytes, clientId, caller);
         Code code = reply.code();
         if (code != null) {
             throw Rejection.withStackTrace(code, reply.message());
@@ -105,7 +107,13 @@ public final class ServiceTester implements AutoCloseable {
         return driver.parse(method.getOutputType(), reply.response());
     }
 
-    /** Sets the caller of later commands, which must be positive. The default is 1. */
+    /** Sets the caller of later commands and queries, such as {@code token:ann}. The default is empty, or anonymous. */
+    public ServiceTester caller(String name) {
+        caller = Objects.requireNonNull(name, "name");
+        return this;
+    }
+
+    /** Sets the client id of later commands, which must be positive. The default is 1. */
     public ServiceTester clientId(long id) {
         if (id < 1) {
             throw new IllegalArgumentException("client id out of range: id=" + id + ", accepted: 1 or more");

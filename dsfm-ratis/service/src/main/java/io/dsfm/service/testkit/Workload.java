@@ -32,19 +32,27 @@ import org.jspecify.annotations.Nullable;
 final class Workload {
 
     /** What the test has configured. */
-    record Plan(long seed, int count, Map<String, Integer> weights, List<Example> examples, List<String> allowed) {}
+    record Plan(
+            long seed,
+            int count,
+            Map<String, Integer> weights,
+            List<Example> examples,
+            List<String> allowed,
+            List<String> callers) {}
 
     /** A request that the test has supplied. */
-    record Example(MethodDescriptor method, Message request) {
+    record Example(MethodDescriptor method, String caller, Message request) {
 
-        static Example of(MethodDescriptor method, byte[] call) {
+        static Example of(MethodDescriptor method, String caller, byte[] call) {
             byte[] body = Envelope.decode(ByteBuffer.wrap(call)).body();
             return new Example(
-                    method, GeneratedTypes.parse(DynamicMessage.getDefaultInstance(method.getInputType()), body));
+                    method,
+                    caller,
+                    GeneratedTypes.parse(DynamicMessage.getDefaultInstance(method.getInputType()), body));
         }
     }
 
-    private record Call(byte[] bytes, long clientId, long stepNanos) {}
+    private record Call(byte[] bytes, long clientId, String caller, long stepNanos) {}
 
     private static final int QUERY_ONE_IN = 4;
     private static final int DEADLINE_ONE_IN = 48;
@@ -67,7 +75,7 @@ final class Workload {
     private final List<String> steps = new ArrayList<>();
 
     private @Nullable AssertionError failure;
-    private byte @Nullable [] failedQuery;
+    private @Nullable Call failedQuery;
 
     private Workload(Plan plan, ServiceDriver driver) {
         this.plan = plan;
@@ -101,7 +109,7 @@ final class Workload {
                 (Schema.isQuery(method) ? queryDraws : commandDraws).add(method);
             }
         }
-        plan.examples().forEach(example -> call(example.method(), example.request()));
+        plan.examples().forEach(example -> call(example.method(), example.caller(), example.request()));
         for (int i = 0; i < plan.count() && failure == null; i++) {
             callAny(commandDraws);
             if (commandDraws.isEmpty() || random.chance(1, QUERY_ONE_IN)) {
@@ -118,27 +126,30 @@ final class Workload {
         List<Example> examples = plan.examples().stream()
                 .filter(example -> example.method().equals(method))
                 .toList();
+        String caller = plan.callers().isEmpty()
+                ? ""
+                : plan.callers().get(random.below(plan.callers().size()));
         if (examples.isEmpty() || random.chance(1, 3)) {
-            call(method, messages.next(method.getInputType(), driver.nowNanos()));
+            call(method, caller, messages.next(method.getInputType(), driver.nowNanos()));
         } else {
             Message example = examples.get(random.below(examples.size())).request();
-            call(method, random.chance(1, 4) ? example : messages.vary(example, driver.nowNanos()));
+            call(method, caller, random.chance(1, 4) ? example : messages.vary(example, driver.nowNanos()));
         }
     }
 
-    private void call(MethodDescriptor method, Message request) {
+    private void call(MethodDescriptor method, String caller, Message request) {
         byte[] bytes = Calls.encode(method, request);
         long clientId = USUAL.clientId(random);
         long endNanos = driver.nowNanos();
         if (Schema.isQuery(method)) {
-            queries.add(new Call(bytes, clientId, 0));
+            queries.add(new Call(bytes, clientId, caller, 0));
         } else {
             // The examples come first, and no timer should get between them.
             boolean isJump = commands.size() > plan.examples().size()
                     && random.chance(1, DEADLINE_ONE_IN)
                     && driver.nextDeadlineNanos() < LAST_NANOS;
             endNanos = Math.max(endNanos + USUAL.stepNanos(random), isJump ? driver.nextDeadlineNanos() : 0);
-            commands.add(new Call(bytes, clientId, endNanos - driver.nowNanos()));
+            commands.add(new Call(bytes, clientId, caller, endNanos - driver.nowNanos()));
         }
         for (int left = FIRINGS_PER_CALL_MAX;
                 left > 0 && !Schema.isQuery(method) && driver.nextDeadlineNanos() <= endNanos;
@@ -149,13 +160,13 @@ final class Workload {
         }
         if (!Schema.isQuery(method)) {
             record("input 1 " + (endNanos - driver.nowNanos()) + " " + clientId + " "
-                    + HexFormat.of().formatHex(bytes));
+                    + HexFormat.of().formatHex(bytes) + Recording.callerSuffix(caller));
         }
         driver.moveTo(endNanos);
         boolean hadFailed = failure != null;
-        watch(() -> learn(method, request, driver.call(method, bytes, clientId)), bytes);
+        watch(() -> learn(method, request, driver.call(method, bytes, clientId, caller)), bytes);
         if (Schema.isQuery(method) && !hadFailed && failure != null) {
-            failedQuery = bytes;
+            failedQuery = queries.get(queries.size() - 1);
         }
     }
 
@@ -213,11 +224,11 @@ final class Workload {
         if (failure == null) {
             return;
         }
-        byte[] query = failedQuery;
+        Call query = failedQuery;
         if (query != null) {
             // The SPI has no way to mark an answer as failed, so the kit sees the exception only through an invariant.
-            kit.invariant(text(query) + " does not throw", machine -> {
-                ((ServiceMachine) machine).query(ByteBuffer.wrap(query), cause -> {
+            kit.invariant(text(query.bytes()) + " does not throw", machine -> {
+                ((ServiceMachine) machine).query(query.caller(), ByteBuffer.wrap(query.bytes()), cause -> {
                     if (cause instanceof RuntimeException unchecked) {
                         throw unchecked;
                     }
@@ -249,7 +260,7 @@ final class Workload {
         private final List<Call> calls;
         private final boolean isShuffled;
         private int next;
-        private Call last = new Call(new byte[0], 1, 0);
+        private Call last = new Call(new byte[0], 1, "", 0);
 
         Source(List<Call> calls, boolean isShuffled) {
             this.calls = calls;
@@ -268,6 +279,11 @@ final class Workload {
         @Override
         public long clientId(SeededRandom random) {
             return last.clientId();
+        }
+
+        @Override
+        public String caller(SeededRandom random) {
+            return last.caller();
         }
 
         @Override

@@ -49,7 +49,7 @@ class BindingTest {
             return request;
         }
 
-        public Note peek(Note request, Context context) {
+        public Note peek(Note request, String caller) {
             return request;
         }
 
@@ -82,7 +82,7 @@ class BindingTest {
                 "rpc Shared has a mistyped handler: public static Note shared(Note)",
                 "rpc Twice has several handlers: public Note twice(Note, Context) and public Note twice(Note)",
                 "rpc Watch is streaming",
-                "expected: public Note peek(Note request), without a Context since it is a query",
+                "expected: public Note peek(Note request[, Context context])",
                 "rpc Same_name and rpc SameName have the same handler",
                 "timer probe.Alarm has several handlers",
                 "an @OnTimer handler is mistyped: public void third(String)",

@@ -252,7 +252,7 @@ class TransactionTest {
     void aQueryCannotWriteAndMayBeSubmittedAsAnInput() {
         List<Throwable> failures = new ArrayList<>();
         Reply answer = Probe.ask(driver, probe -> probe.longs.put(1L, note("")));
-        ((ServiceMachine) driver.machine).query(ByteBuffer.wrap(Driver.encode("Read", note(""))), failures::add);
+        ((ServiceMachine) driver.machine).query("", ByteBuffer.wrap(Driver.encode("Read", note(""))), failures::add);
         Output asInput = driver.submit("Read", note(""));
 
         assertThat(answer.code()).isEqualTo(Code.INTERNAL);

@@ -9,6 +9,7 @@ import io.dsfm.ratis.client.SessionLostException;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
+import io.dsfm.ratis.tls.Caller;
 import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ public final class Forwarder implements AutoCloseable {
 
     private final Supplier<GroupClient> clients;
     private final Executor closer;
+    private final Function<Caller, String> vouchers;
     private @Nullable GroupClient client;
     private boolean isClosed;
 
@@ -46,8 +48,10 @@ public final class Forwarder implements AutoCloseable {
      *
      * @param clients opens a client with a new client id
      * @param closer runs a task later on the clients' thread, where closing a client does not block
+     * @param vouchers tells the leader who the original caller is
      */
-    public Forwarder(Supplier<GroupClient> clients, Executor closer) {
+    public Forwarder(Supplier<GroupClient> clients, Executor closer, Function<Caller, String> vouchers) {
+        this.vouchers = vouchers;
         this.clients = clients;
         this.closer = closer;
     }
@@ -71,7 +75,8 @@ public final class Forwarder implements AutoCloseable {
     public CompletableFuture<Answer> submit(byte[] input, CallOptions options, Function<Result, Answer> decoder) {
         Duration timeout = groupTimeout(options.timeout());
         String caller = options.key() == null ? "" : options.caller().keyOwner();
-        SubmitOptions submit = new SubmitOptions(options.release(), timeout, options.key(), caller);
+        SubmitOptions submit =
+                new SubmitOptions(options.release(), timeout, options.key(), caller, vouchers.apply(options.caller()));
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         new Submit(input, submit, System.nanoTime() + timeout.toNanos(), decoder, answer).send(submit, true);
         return answer;
@@ -83,7 +88,8 @@ public final class Forwarder implements AutoCloseable {
         if (current == null) {
             return CompletableFuture.completedFuture(shuttingDown());
         }
-        return current.query(query, groupTimeout(options.timeout())).handle((bytes, failure) -> {
+        String voucher = vouchers.apply(options.caller());
+        return current.query(query, groupTimeout(options.timeout()), voucher).handle((bytes, failure) -> {
             if (failure == null) {
                 return decode(decoder, bytes, Answer.NO_SEQUENCE);
             }

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.api.grpc;
 
 import io.dsfm.ratis.api.call.Refusal;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -9,7 +8,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.util.List;
@@ -46,7 +44,7 @@ final class Reflection implements ServerInterceptor {
             Replies.fail(call, refusal.answer());
             return new ServerCall.Listener<>() {};
         }
-        TrackedCall<Q, R> tracked = new TrackedCall<>(call);
+        EndableCall<Q, R> tracked = new EndableCall<>(call);
         ServerCall.Listener<Q> listener = next.startCall(tracked, headers);
         streams.add(tracked);
         return new SimpleForwardingServerCallListener<>(listener) {
@@ -62,51 +60,5 @@ final class Reflection implements ServerInterceptor {
                 super.onComplete();
             }
         };
-    }
-
-    /** Ignores what the service sends after the port has ended the call. */
-    private static final class TrackedCall<Q, R> extends SimpleForwardingServerCall<Q, R>
-            implements OpenStreams.Stream {
-
-        private boolean isEnded;
-
-        TrackedCall(ServerCall<Q, R> call) {
-            super(call);
-        }
-
-        @Override
-        public void sendHeaders(Metadata headers) {
-            if (!isEnded) {
-                super.sendHeaders(headers);
-            }
-        }
-
-        @Override
-        public void sendMessage(R message) {
-            if (!isEnded) {
-                super.sendMessage(message);
-            }
-        }
-
-        @Override
-        public void close(Status status, Metadata trailers) {
-            if (!isEnded) {
-                isEnded = true;
-                super.close(status, trailers);
-            }
-        }
-
-        @Override
-        public void pump() {}
-
-        @Override
-        public void end(Status status) {
-            close(status, new Metadata());
-        }
-
-        @Override
-        public void onClosed() {
-            isEnded = true;
-        }
     }
 }

@@ -4,6 +4,7 @@ import static io.grpc.Metadata.ASCII_STRING_MARSHALLER;
 
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.Authenticator;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
@@ -34,8 +35,12 @@ import org.jspecify.annotations.Nullable;
 record UnaryHandler(Methods methods, Admission admission) implements ServerCallHandler<byte[], byte[]> {
 
     private static final Map<String, Metadata.Key<String>> HEADERS = Map.of(
-            CallOptions.KEY_HEADER, Metadata.Key.of(CallOptions.KEY_HEADER, ASCII_STRING_MARSHALLER),
-            CallOptions.RELEASE_HEADER, Metadata.Key.of(CallOptions.RELEASE_HEADER, ASCII_STRING_MARSHALLER));
+            Authenticator.HEADER,
+            Metadata.Key.of(Authenticator.HEADER, ASCII_STRING_MARSHALLER),
+            CallOptions.KEY_HEADER,
+            Metadata.Key.of(CallOptions.KEY_HEADER, ASCII_STRING_MARSHALLER),
+            CallOptions.RELEASE_HEADER,
+            Metadata.Key.of(CallOptions.RELEASE_HEADER, ASCII_STRING_MARSHALLER));
 
     /** Returns the caller that the transport has authenticated. */
     static Caller caller(ServerCall<?, ?> call) {
@@ -110,7 +115,7 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
         }
     }
 
-    private static List<String> values(Metadata headers, String name) {
+    static List<String> values(Metadata headers, String name) {
         Iterable<String> found = headers.getAll(HEADERS.get(name));
         if (found == null) {
             return List.of();

@@ -2,6 +2,8 @@ package io.dsfm.ratis.api.json;
 
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.Authenticator;
+import io.dsfm.ratis.api.call.Authenticator.Verdict;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
@@ -13,6 +15,7 @@ import io.dsfm.ratis.tls.Caller;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +30,15 @@ import org.jspecify.annotations.Nullable;
  * @param jsonSize the limit of a JSON body
  * @param protoSize the limit of a binary body
  * @param worker converts large messages, one at a time, so that they neither stall the event loop nor add up in memory
+ * @param tokens null if the port takes no tokens
  */
 public record JsonApi(
-        Methods methods, Admission admission, RequestSize jsonSize, RequestSize protoSize, Executor worker) {
+        Methods methods,
+        Admission admission,
+        RequestSize jsonSize,
+        RequestSize protoSize,
+        Executor worker,
+        @Nullable Authenticator tokens) {
 
     private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,10}");
 
@@ -56,6 +65,12 @@ public record JsonApi(
         try {
             head.requireNoWebPage();
             String name = methodName(head);
+            CompletableFuture<Verdict> verdict = tokens == null
+                    ? null
+                    : tokens.authenticate(name, caller, head.headers().apply(Authenticator.HEADER));
+            if (verdict != null && verdict.isDone() && verdict.join().refusal() != null) {
+                throw verdict.join().refusal();
+            }
             UnaryMethod method = methods.find(name);
             if (method == null && head.headers().apply(CallOptions.KEY_HEADER).isEmpty()) {
                 Refusal unknown = methods.unknown(name);
@@ -65,7 +80,7 @@ public record JsonApi(
             requireVersion(head.header("connect-protocol-version"));
             boolean isGzip = isGzip(head.header("content-encoding"));
             CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")));
-            JsonCall call = new JsonCall(this, name, method, type, isGzip, options);
+            JsonCall call = new JsonCall(this, name, method, type, isGzip, options, verdict);
             call.size().require(head.contentLength());
             return call;
         } catch (Refusal e) {

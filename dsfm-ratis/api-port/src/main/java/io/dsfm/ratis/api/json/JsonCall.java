@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
+import io.dsfm.ratis.api.call.Authenticator.Verdict;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
@@ -39,7 +40,11 @@ public final class JsonCall {
 
     private final ContentType type;
     private final boolean isGzip;
-    private final CallOptions options;
+
+    /** Replaces the caller in {@link #options} before the call runs; null if the port takes no tokens. */
+    private final @Nullable CompletableFuture<Verdict> verdict;
+
+    private CallOptions options;
     private final long startNanos = System.nanoTime();
     /** The method of the latest attempt. */
     private @Nullable UnaryMethod called;
@@ -50,7 +55,9 @@ public final class JsonCall {
             @Nullable UnaryMethod method,
             ContentType type,
             boolean isGzip,
-            CallOptions options) {
+            CallOptions options,
+            @Nullable CompletableFuture<Verdict> verdict) {
+        this.verdict = verdict;
         this.api = api;
         this.name = name;
         this.method = method;
@@ -95,7 +102,7 @@ public final class JsonCall {
             permit.close();
             respond.accept(api.refuse(refusal));
         } else {
-            new Admitted(permit, eventLoop, respond).start(body);
+            new Admitted(permit, eventLoop, respond).authenticate(body);
         }
     }
 
@@ -112,7 +119,20 @@ public final class JsonCall {
             this.respond = respond;
         }
 
-        void start(byte[] body) {
+        void authenticate(byte[] body) {
+            if (verdict == null) {
+                start(body);
+            } else if (!verdict.isDone()) {
+                verdict.thenRun(() -> onEventLoop(() -> authenticate(body)));
+            } else if (verdict.join().refusal() != null) {
+                onAnswer(verdict.join().refusal().answer());
+            } else {
+                options = new CallOptions(verdict.join().caller(), options.key(), options.release(), options.timeout());
+                start(body);
+            }
+        }
+
+        private void start(byte[] body) {
             if (isInline(body)) {
                 forward(body);
             } else {

@@ -38,6 +38,8 @@ public final class Responses {
         Map<String, String> headers = headers(answer, ContentType.JSON);
         if (status == METHOD_NOT_ALLOWED) {
             headers.put("allow", "POST");
+        } else if (answer.code() == Status.Code.UNAUTHENTICATED) {
+            headers.put("www-authenticate", "Bearer");
         } else if (status == UNSUPPORTED_MEDIA_TYPE) {
             headers.put("accept-post", ContentType.JSON + ", " + ContentType.PROTO);
         }

@@ -4,13 +4,15 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.gateway.MethodGuard;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.wire.Canonical;
 import io.grpc.Status.Code;
+import java.nio.ByteBuffer;
 
-/** What a call must pass before it is forwarded. The leader sees only the node's certificate, not the caller's. */
+/** What a call must pass before it is forwarded. The leader trusts these checks. */
 public final class Checks {
 
     private Checks() {}
@@ -19,6 +21,15 @@ public final class Checks {
     public static void requireRight(ApiHost host, Caller caller, Right right) throws Refusal {
         if (!caller.may(right)) {
             throw new Refusal(Code.PERMISSION_DENIED, host.deny(caller, right));
+        }
+    }
+
+    /** Refuses a caller that may not call the method of this input or query. */
+    static void requireMethod(ApiHost host, Caller caller, Right right, byte[] call) throws Refusal {
+        String denial = MethodGuard.denial(caller, right, ByteBuffer.wrap(call));
+        if (denial != null) {
+            host.onDenied(caller, right, denial);
+            throw new Refusal(Code.PERMISSION_DENIED, denial);
         }
     }
 

@@ -38,6 +38,7 @@ public record GroupMethods(ApiHost host, Forwarder forwarder) {
                 .getInput()
                 .toByteArray();
         Checks.requireSize(host, input.length);
+        Checks.requireMethod(host, options.caller(), Right.SUBMIT, input);
         return forwarder.submit(input, options, GroupMethods::submitted);
     }
 
@@ -47,6 +48,7 @@ public record GroupMethods(ApiHost host, Forwarder forwarder) {
                 .getQuery()
                 .toByteArray();
         Checks.requireSize(host, query.length);
+        Checks.requireMethod(host, options.caller(), Right.QUERY, query);
         return forwarder.query(query, options, GroupMethods::answered);
     }
 

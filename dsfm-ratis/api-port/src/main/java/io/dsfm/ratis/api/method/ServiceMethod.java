@@ -42,6 +42,7 @@ final class ServiceMethod implements CheckedMethod.Body {
         // The group compares the bytes of a retry, and libraries order fields and map entries as they like.
         byte[] input = new Envelope(name, options.key() == null ? request : canonical).encode();
         Checks.requireSize(host, input.length);
+        Checks.requireMethod(host, options.caller(), isQuery ? Right.QUERY : Right.SUBMIT, input);
         return isQuery
                 ? forwarder.query(input, options, answer -> answer(answer, Answer.NO_SEQUENCE))
                 : forwarder.submit(

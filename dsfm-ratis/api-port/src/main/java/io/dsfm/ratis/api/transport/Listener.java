@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.dsfm.ratis.api.call.Admission;
+import io.dsfm.ratis.api.call.Authenticator;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.config.HostPort;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -78,15 +80,22 @@ public final class Listener implements AutoCloseable {
      *
      * @param methods the methods of the JSON API
      * @param admission the budget of calls; a gRPC handler takes its own permit
+     * @param tokens authenticates JSON calls; null if the port takes no tokens
      * @param services adds the gRPC services. Except for reflection, they see a call once its request is complete
      */
     public static Listener start(
-            ApiHost host, Methods methods, Admission admission, Consumer<ServerBuilder<?>> services)
+            ApiHost host,
+            Methods methods,
+            Admission admission,
+            @Nullable Authenticator tokens,
+            Consumer<ServerBuilder<?>> services)
             throws IOException {
         HostPort address = host.api().address();
         return start(
                 SocketTransport.INSTANCE.listenAddress(address.host(), address.port()),
                 host.tls(),
+                host.callers()::ofConnection,
+                tokens,
                 Limits.of(host.api(), host.config().limits()),
                 methods,
                 admission,
@@ -96,6 +105,8 @@ public final class Listener implements AutoCloseable {
     static Listener start(
             SocketAddress address,
             @Nullable NodeTls tls,
+            UnaryOperator<Caller> policy,
+            @Nullable Authenticator tokens,
             Limits limits,
             Methods methods,
             Admission admission,
@@ -107,9 +118,9 @@ public final class Listener implements AutoCloseable {
         // The permits of the calls bound its queue.
         ExecutorService worker = Executors.newSingleThreadExecutor(new DefaultThreadFactory("dsfm-api-json", true));
         Connections connections = new Connections(limits);
-        JsonApi json = new JsonApi(methods, admission, limits.json(), limits.message(), worker);
+        JsonApi json = new JsonApi(methods, admission, limits.json(), limits.message(), worker, tokens);
         try {
-            NettyServerBuilder builder = builder(address, new Negotiator(connections, json, tls), limits)
+            NettyServerBuilder builder = builder(address, new Negotiator(connections, json, tls, policy), limits)
                     .bossEventLoopGroup(eventLoops)
                     .workerEventLoopGroup(eventLoops);
             services.accept(builder);
@@ -179,7 +190,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private record Negotiator(
-            Connections connections, JsonApi json, @Nullable NodeTls tls)
+            Connections connections, JsonApi json, @Nullable NodeTls tls, UnaryOperator<Caller> policy)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
 
         @Override
@@ -189,7 +200,7 @@ public final class Listener implements AutoCloseable {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-            return new ProtocolDetector(connections, json, tls, grpc);
+            return new ProtocolDetector(connections, json, tls, policy, grpc);
         }
 
         @Override

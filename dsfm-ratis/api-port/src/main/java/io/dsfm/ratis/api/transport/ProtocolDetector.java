@@ -23,6 +23,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +40,17 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private final Connections connections;
     private final JsonApi json;
     private final @Nullable NodeTls tls;
+    private final UnaryOperator<Caller> policy;
     private final GrpcHttp2ConnectionHandler grpc;
     private boolean isRefused;
 
-    ProtocolDetector(Connections connections, JsonApi json, @Nullable NodeTls tls, GrpcHttp2ConnectionHandler grpc) {
+    ProtocolDetector(
+            Connections connections,
+            JsonApi json,
+            @Nullable NodeTls tls,
+            UnaryOperator<Caller> policy,
+            GrpcHttp2ConnectionHandler grpc) {
+        this.policy = policy;
         this.connections = connections;
         this.json = json;
         this.tls = tls;
@@ -56,6 +64,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             context.pipeline()
                     .addFirst(tls.apiHandlers(
                             channel,
+                            json.tokens() != null,
                             connections.limits().request(),
                             plain -> refusal("this port requires TLS: use https://, or TLS credentials in gRPC")));
         }
@@ -116,7 +125,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
 
     private Caller caller(Channel channel) {
-        return tls == null ? Caller.ANYBODY : tls.caller(channel);
+        return policy.apply(tls == null ? Caller.ANYBODY : tls.caller(channel));
     }
 
     /** Returns an HTTP/1.1 response for a client that speaks the wrong protocol. */

@@ -82,7 +82,14 @@ final class EchoPort implements Methods, UnaryMethod, AutoCloseable {
                 .addMethod(SAY, (call, headers) -> startGrpc(call))
                 .build();
         listener = Listener.start(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), tls, limits, this, admission, server -> {
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                tls,
+                caller -> caller,
+                null,
+                limits,
+                this,
+                admission,
+                server -> {
                     server.addService(service);
                     server.addService(ProtoReflectionServiceV1.newInstance());
                 });

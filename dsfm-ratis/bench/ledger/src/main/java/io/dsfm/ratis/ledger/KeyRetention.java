@@ -106,7 +106,8 @@ final class KeyRetention implements Callable<Integer> {
                 bytes.length,
                 ReleaseLevel.LOCAL,
                 Owner.NONE,
-                new RequestKey(0, key));
+                new RequestKey(0, key),
+                "");
         replica.forgetBefore(replica.lastIndex());
         replica.mark();
         replica.execute(InputBatch.of(1, replica.lastIndex() + 1, nowNanos, List.of(input), bytes), outcome -> {

@@ -5,6 +5,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.gateway.CallerPolicy;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
 import java.util.Objects;
@@ -26,7 +27,7 @@ public interface ApiHost {
         return Objects.requireNonNull(config().api(), "the configuration has no api section");
     }
 
-    /** The node's TLS settings; null for plaintext. */
+    /** The port's TLS settings; null for plaintext. */
     @Nullable
     NodeTls tls();
 
@@ -66,6 +67,12 @@ public interface ApiHost {
 
     /** Counts and logs that a caller lacks a right, and returns the message for the caller. */
     String deny(Caller caller, Right right);
+
+    /** Counts and logs that a caller may not call a method. */
+    default void onDenied(Caller caller, Right right, String message) {}
+
+    /** The identities and methods of callers. */
+    CallerPolicy callers();
 
     /** The node's metrics. */
     MetricRegistry metrics();

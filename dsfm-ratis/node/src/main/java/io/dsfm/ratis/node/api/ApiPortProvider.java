@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.api;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
@@ -14,7 +15,7 @@ public interface ApiPortProvider {
      *
      * @throws IOException if the address cannot be bound; nothing is left running
      */
-    ApiPort start(ApiHost host) throws IOException;
+    ApiPort start(ApiHost host) throws IOException, ConfigException;
 
     /**
      * Returns the text format of a service, given only its schema.

@@ -5,6 +5,7 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.gateway.CallerPolicy;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.Requests;
 import io.dsfm.ratis.gateway.SubmitReader;
@@ -57,8 +58,9 @@ final class InputQueue {
         try {
             while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= PAYLOAD_BYTES_MAX) {
                 RequestKey key = request.hasKey() ? key(request, sink) : null;
-                entryFor(InputBatchCodec.submitBytes(sender, key, request.inputBytes()))
-                        .add(request, sender, key, sink);
+                String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink);
+                entryFor(InputBatchCodec.submitBytes(sender, key, caller, request.inputBytes()))
+                        .add(request, sender, key, caller, sink);
                 payloadBytes += request.inputBytes();
                 taken++;
             }

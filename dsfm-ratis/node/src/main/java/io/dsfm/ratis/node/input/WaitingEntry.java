@@ -31,10 +31,11 @@ final class WaitingEntry {
     }
 
     /** Adds the reader's current request. */
-    void add(SubmitReader request, Owner sender, @Nullable RequestKey key, OutcomeSink sink) {
+    void add(SubmitReader request, Owner sender, @Nullable RequestKey key, String caller, OutcomeSink sink) {
         int length = request.inputBytes();
         ReleaseLevel level = InputPath.level(request);
-        makeRoom(InputBatchCodec.submitBytes(sender, key, length));
+        makeRoom(InputBatchCodec.submitBytes(sender, key, caller, length));
+        InputBatchCodec.writeCaller(encoded, caller);
         InputBatchCodec.writeSender(encoded, sender, key);
         InputBatchCodec.writeSubmit(
                 encoded,

@@ -18,6 +18,7 @@ import io.dsfm.ratis.core.SnapshotHeader;
  * @param sessions the number of open sessions
  * @param settings the replicated settings in effect
  * @param hasOwners whether any client id has ever had an owner
+ * @param hasSeenCaller whether the instance has executed an input with a caller
  * @param keys the size and limits of the table of idempotency keys
  * @param version the application's specification version
  */
@@ -32,6 +33,7 @@ public record Progress(
         int sessions,
         Settings settings,
         boolean hasOwners,
+        boolean hasSeenCaller,
         KeyUsage keys,
         int version) {
 
@@ -47,6 +49,7 @@ public record Progress(
                 replica.sessionCount(),
                 replica.settings(),
                 replica.hasOwners(),
+                replica.hasSeenCaller(),
                 replica.keyUsage(),
                 replica.version());
     }
@@ -67,6 +70,7 @@ public record Progress(
                 Long.MAX_VALUE,
                 0,
                 Settings.INITIAL,
+                false,
                 false,
                 KeyUsage.NONE,
                 version);

@@ -41,8 +41,8 @@ record Queries(
         Executor releaseCycle) {
 
     /** Queries the most advanced trusted instance and completes {@code reply} with its answer. */
-    void ask(byte[] query, CompletableFuture<byte[]> reply) {
-        ask(query, (instance, replica) -> replica.query(query), reply);
+    void ask(String caller, byte[] query, CompletableFuture<byte[]> reply) {
+        ask(query, (instance, replica) -> replica.query(caller, query), reply);
     }
 
     /** Lets {@code reader} answer in place of the state machine. */

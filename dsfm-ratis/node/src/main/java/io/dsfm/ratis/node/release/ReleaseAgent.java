@@ -325,11 +325,11 @@ public final class ReleaseAgent {
      *
      * @return the answer, once it is releasable; fails if this node is not the leader or the state machine throws
      */
-    public CompletableFuture<byte[]> query(byte[] query) {
+    public CompletableFuture<byte[]> query(String caller, byte[] query) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         command(() -> {
             if (isLeader) {
-                queries.ask(query, reply);
+                queries.ask(caller, query, reply);
             } else {
                 reply.completeExceptionally(
                         new RefusedException(RefusalReason.NOT_LEADER, "this node is not the leader"));
@@ -339,8 +339,8 @@ public final class ReleaseAgent {
     }
 
     /** Runs a query on any node, against a state that includes everything it knows to be committed. */
-    public CompletableFuture<byte[]> queryHere(byte[] query) {
-        return readHere(query, (instance, replica) -> replica.query(query));
+    public CompletableFuture<byte[]> queryHere(String caller, byte[] query) {
+        return readHere(query, (instance, replica) -> replica.query(caller, query));
     }
 
     /** Like {@link #queryHere}, but {@code reader} answers, on the instance's thread. */

@@ -53,6 +53,7 @@ final class HostProcess {
 
     volatile boolean offersBackgroundWork;
     private volatile boolean acceptsReplayFlag;
+    private volatile boolean acceptsCallers;
     private volatile String why = "it exited unexpectedly";
 
     private HostProcess(Process process, HostConnector connector, String label, boolean isShadow, Runnable onEnd) {
@@ -95,12 +96,17 @@ final class HostProcess {
         connector.switchOver(welcome, !isShadow);
         acceptsReplayFlag = Boolean.parseBoolean(welcome.get(Handshake.REPLAY_FLAG));
         offersBackgroundWork = Boolean.parseBoolean(welcome.get(Handshake.BACKGROUND_WORK));
+        acceptsCallers = Boolean.parseBoolean(welcome.get(Handshake.CALLERS));
         return welcome;
     }
 
     /** Whether the host asked to be told which inputs are replayed. */
     boolean acceptsReplayFlag() {
         return acceptsReplayFlag;
+    }
+
+    boolean accepts(String caller) {
+        return !caller.isEmpty() && acceptsCallers;
     }
 
     Link link() {

@@ -49,6 +49,7 @@ class RemoteMachine implements PipelinedMachine {
             long sequence,
             long timestampNanos,
             long clientId,
+            String caller,
             byte[] bytes,
             int offset,
             int length,
@@ -74,23 +75,24 @@ class RemoteMachine implements PipelinedMachine {
             long sequence,
             long timestampNanos,
             long clientId,
+            String caller,
             byte[] bytes,
             int offset,
             int length,
             boolean isReplay) {
-        int flags = flags(isReplay);
+        int flags = flags(isReplay) | (process.accepts(caller) ? MessageType.CALLER_FLAG : 0);
         exchange(() -> {
             if (inFlight == 0 && unsent.isEmpty()) {
                 nextSequence = sequence;
             }
             if (unsent.isEmpty()) {
-                put(MessageType.EXECUTE, index, sequence, timestampNanos, clientId, flags)
-                        .put(bytes, offset, length);
+                put(MessageType.EXECUTE, index, sequence, timestampNanos, clientId, flags);
+                putCaller(caller).put(bytes, offset, length);
                 if (trySend(length)) {
                     return;
                 }
             }
-            unsent.add(new Announced(index, sequence, timestampNanos, clientId, bytes, offset, length, flags));
+            unsent.add(new Announced(index, sequence, timestampNanos, clientId, caller, bytes, offset, length, flags));
         });
     }
 
@@ -101,6 +103,10 @@ class RemoteMachine implements PipelinedMachine {
                 .putLong(timestampNanos)
                 .putLong(id)
                 .putByte(flags);
+    }
+
+    private Message putCaller(String caller) {
+        return process.accepts(caller) ? request.putPrefixedText(caller) : request;
     }
 
     private int flags(boolean isReplay) {
@@ -124,8 +130,8 @@ class RemoteMachine implements PipelinedMachine {
 
     private void sendMore() throws IOException {
         for (Announced next = unsent.peek(); next != null; next = unsent.peek()) {
-            put(MessageType.EXECUTE, next.index, next.sequence, next.timestampNanos, next.clientId, next.flags)
-                    .put(next.bytes, next.offset, next.length);
+            put(MessageType.EXECUTE, next.index, next.sequence, next.timestampNanos, next.clientId, next.flags);
+            putCaller(next.caller).put(next.bytes, next.offset, next.length);
             if (!trySend(next.length)) {
                 return;
             }
@@ -143,6 +149,7 @@ class RemoteMachine implements PipelinedMachine {
                     context.sequence(),
                     context.timestampNanos(),
                     context.clientId(),
+                    context.caller(),
                     bytes,
                     0,
                     bytes.length,
@@ -210,18 +217,24 @@ class RemoteMachine implements PipelinedMachine {
 
     @Override
     public byte[] query(ByteBuffer query) {
-        return ask(MessageType.QUERY, query);
+        return query("", query);
+    }
+
+    @Override
+    public byte[] query(String caller, ByteBuffer query) {
+        return ask(process.accepts(caller) ? MessageType.QUERY_AS : MessageType.QUERY, caller, query);
     }
 
     @Override
     public byte[] readTables(ByteBuffer read) {
-        return ask(MessageType.TABLES, read);
+        return ask(MessageType.TABLES, "", read);
     }
 
-    private byte[] ask(MessageType type, ByteBuffer query) {
+    private byte[] ask(MessageType type, String caller, ByteBuffer query) {
         byte[] bytes = new byte[query.remaining()];
         query.duplicate().get(bytes);
-        request.begin(type).put(bytes, 0, bytes.length);
+        request.begin(type);
+        putCaller(caller).put(bytes, 0, bytes.length);
         call(timeout);
         require(MessageType.ANSWER, 0);
         return answer.readBytes();

@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines whether every member can read a version of idempotency keys. An older member would stop at it in the log.
+ * Determines whether every member can read a version of idempotency keys or, as version 3, callers. An older member would
+ * stop at it in the log.
  *
  * <p>A member declares its support in the handshake. A file remembers that across restarts of this node, so that a member
  * that is merely down does not block the first key. Once the log has a key, the members no longer matter.
@@ -92,15 +93,19 @@ public final class KeySupport {
                 continue;
             }
             if (declared.apply(node).orElse(version) < version) {
-                return node
-                        + " runs an earlier version of dsfm that does not support idempotency keys: upgrade it first";
+                return node + " runs an earlier version of dsfm that does not support " + feature()
+                        + ": upgrade it first";
             }
             if (!isConnected.test(node)) {
-                return node + " is unreachable and may run an earlier version of dsfm that does not support idempotency"
-                        + " keys: start it with this version, or remove it first";
+                return node + " is unreachable and may run an earlier version of dsfm that does not support "
+                        + feature() + ": start it with this version, or remove it first";
             }
         }
         return null;
+    }
+
+    private String feature() {
+        return version < 3 ? "idempotency keys" : "callers";
     }
 
     private boolean supports(String node) {

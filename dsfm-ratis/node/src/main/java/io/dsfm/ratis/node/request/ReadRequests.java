@@ -7,6 +7,7 @@ import io.dsfm.ratis.node.coordination.StalenessProtocol;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.join.Rivals;
 import io.dsfm.ratis.node.membership.Members;
+import io.dsfm.ratis.node.release.CallerQuery;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
@@ -31,19 +32,19 @@ public record ReadRequests(
         Rivals rivals,
         StalenessProtocol staleness) {
 
-    public CompletableFuture<byte[]> query(byte[] query) {
+    public CompletableFuture<byte[]> query(String caller, byte[] query) {
         if (!log.isLeader() || rivals.refusal() != null) {
             // Only the leader answers, since a follower may lag behind the released results.
             return CompletableFuture.failedFuture(new RefusedException(leadership.refusal()));
         }
-        return log.query(query).exceptionally(failure -> {
+        return log.query(new CallerQuery(caller, query).encode()).exceptionally(failure -> {
             throw new CompletionException(leadership.explain("the query was not answered", failure));
         });
     }
 
-    public CompletableFuture<DatedAnswer> queryHere(byte[] query) {
+    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
         if (!members.list().isObserver(node) || rivals.refusal() != null) {
-            return query(query).thenApply(answer -> new DatedAnswer(answer, 0));
+            return query(caller, query).thenApply(answer -> new DatedAnswer(answer, 0));
         }
         Long asOfNanos = staleness.asOfNanos(); // read first, so that the queried state is at least this fresh
         if (asOfNanos == null) {
@@ -55,7 +56,7 @@ public record ReadRequests(
         }
         return execution
                 .release()
-                .queryHere(query)
+                .queryHere(caller, query)
                 .thenApply(answer -> new DatedAnswer(answer, System.nanoTime() - asOfNanos));
     }
 

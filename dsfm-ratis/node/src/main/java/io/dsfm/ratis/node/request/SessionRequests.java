@@ -27,6 +27,7 @@ public final class SessionRequests {
     private final InputPath inputPath;
     private final Execution execution;
     private final KeySupport keySupport;
+    private final KeySupport callerSupport;
     private final LogCompatibility compatibility;
     private final OwnerCache owners = new OwnerCache();
 
@@ -36,12 +37,14 @@ public final class SessionRequests {
             InputPath inputPath,
             Execution execution,
             KeySupport keySupport,
+            KeySupport callerSupport,
             LogCompatibility compatibility) {
         this.log = log;
         this.leadership = leadership;
         this.inputPath = inputPath;
         this.execution = execution;
         this.keySupport = keySupport;
+        this.callerSupport = callerSupport;
         this.compatibility = compatibility;
     }
 
@@ -49,20 +52,24 @@ public final class SessionRequests {
         if (!leadership.acceptsRequests()) {
             return 0;
         }
-        int taken = inputPath.offer(requests, acceptable(requests), sender(sink), sink);
+        int taken = inputPath.offer(requests, acceptable(requests, sink), sender(sink), sink);
         inputPath.drain();
         return taken;
     }
 
     /** Returns the number of requests before the first that this leader cannot serve at the moment. */
-    private int acceptable(Requests requests) {
+    private int acceptable(Requests requests, OutcomeSink sink) {
+        boolean acceptsCallers = !requests.hasVouchers() && sink.identity().isEmpty() || callerSupport.isSupported();
         boolean acceptsKeys = !requests.hasKeys() || keySupport.isSupported();
-        if (acceptsKeys && leadership.accepts(ReleaseLevel.LOCAL)) { // then it accepts every level
+        if (acceptsKeys && acceptsCallers && leadership.accepts(ReleaseLevel.LOCAL)) { // then it accepts every level
             return requests.size();
         }
         int count = 0;
         SubmitReader request = requests.rewind();
-        while (request.next() && leadership.accepts(InputPath.level(request)) && (acceptsKeys || !request.hasKey())) {
+        while (request.next()
+                && leadership.accepts(InputPath.level(request))
+                && (acceptsKeys || !request.hasKey())
+                && (acceptsCallers || request.skip())) {
             count++;
         }
         return count;

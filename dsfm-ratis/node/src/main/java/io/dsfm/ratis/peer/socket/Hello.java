@@ -26,6 +26,7 @@ import java.io.UncheckedIOException;
  * @param addresses its addresses for clients
  * @param claim how firmly its group claims the receiver
  * @param keysVersion see {@link PeerNetwork#KEYS_VERSION}; version 1 reads this byte as a boolean
+ * @param secret see {@link PeerNetwork#secret}; sent from {@code keysVersion} 3 on
  */
 record Hello(
         String group,
@@ -38,7 +39,8 @@ record Hello(
         boolean knowsChanges,
         ClientAddresses addresses,
         Claim claim,
-        int keysVersion) {
+        int keysVersion,
+        String secret) {
 
     /** An omitted value, which matches any other. */
     static final String UNKNOWN = "";
@@ -66,7 +68,8 @@ record Hello(
                 false,
                 ClientAddresses.UNKNOWN,
                 Claim.IMPLIED,
-                0);
+                0,
+                UNKNOWN);
     }
 
     /** The hello of a node that sends no {@link Introduction}. */
@@ -74,7 +77,7 @@ record Hello(
         this(group, from, to, membersDigest, UNKNOWN, 0, Introduction.NONE);
     }
 
-    Hello with(ClientAddresses own) {
+    Hello with(ClientAddresses own, String ownSecret) {
         return new Hello(
                 group,
                 from,
@@ -86,7 +89,8 @@ record Hello(
                 knowsChanges,
                 own,
                 claim,
-                keysVersion);
+                keysVersion,
+                ownSecret);
     }
 
     byte[] encode() {
@@ -110,6 +114,9 @@ record Hello(
             out.writeLong(claim.sinceMillis());
             out.writeBoolean(claim.hasLeader());
             out.writeByte(keysVersion);
+            if (keysVersion >= 3) {
+                out.writeUTF(secret);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -154,7 +161,8 @@ record Hello(
                 knowsChanges,
                 addresses,
                 claim,
-                keysVersion);
+                keysVersion,
+                keysVersion >= 3 ? in.readUTF() : UNKNOWN);
     }
 
     private static IOException unknown(int magic, ProtocolRange spoken) {

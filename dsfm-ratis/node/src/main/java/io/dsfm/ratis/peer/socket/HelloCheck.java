@@ -86,6 +86,7 @@ record HelloCheck(
                 true,
                 address.addresses(),
                 self.claims().claimOn(address.to()),
-                PeerNetwork.KEYS_VERSION);
+                PeerNetwork.KEYS_VERSION,
+                address.secret());
     }
 }

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.peer.socket;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
 import io.dsfm.ratis.peer.PeerBody;
@@ -24,12 +26,14 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -80,6 +84,9 @@ public final class PeerSockets implements PeerNetwork {
     /** Whether each peer supports idempotency keys, according to its hello. */
     private final Map<String, Integer> keysVersions = new ConcurrentHashMap<>();
 
+    private final String secret = UUID.randomUUID().toString();
+    private final Map<String, byte[]> secrets = new ConcurrentHashMap<>();
+
     /**
      * Creates the network, which is inactive until started.
      *
@@ -115,7 +122,7 @@ public final class PeerSockets implements PeerNetwork {
     private PeerLink link(String node, List<InetSocketAddress> addresses) {
         return new PeerLink(
                 node,
-                () -> HelloCheck.hello(new Hello(group, self, node, membersDigest).with(own), introduction),
+                () -> HelloCheck.hello(new Hello(group, self, node, membersDigest).with(own, secret), introduction),
                 addresses,
                 eventLoops,
                 answerTimeoutNanos,
@@ -167,6 +174,7 @@ public final class PeerSockets implements PeerNetwork {
         String from = hello.from();
         supportsChanges.put(from, hello.knowsChanges());
         keysVersions.put(from, hello.keysVersion());
+        secrets.put(from, hello.secret().getBytes(UTF_8));
         declared.put(from, hello.addresses());
         firstCallers.onWelcome(peer.channel());
         if (hello.knowsChanges()) {
@@ -193,6 +201,18 @@ public final class PeerSockets implements PeerNetwork {
     @Override
     public Optional<Integer> keysVersion(String node) {
         return Optional.ofNullable(keysVersions.get(node));
+    }
+
+    @Override
+    public String secret() {
+        return secret;
+    }
+
+    @Override
+    public boolean isSecret(String text) {
+        byte[] bytes = text.getBytes(UTF_8);
+        return MessageDigest.isEqual(bytes, secret.getBytes(UTF_8))
+                || bytes.length > 0 && secrets.values().stream().anyMatch(known -> MessageDigest.isEqual(bytes, known));
     }
 
     @Override

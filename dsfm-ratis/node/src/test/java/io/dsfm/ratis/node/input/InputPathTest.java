@@ -172,7 +172,8 @@ final class InputPathTest implements LogWriter {
         offer(path, input(101, 1));
         assertThat(path.doWork()).isFalse();
 
-        mostAdvanced = new Progress(1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, KeyUsage.NONE, Versions.ANY);
+        mostAdvanced =
+                new Progress(1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, Versions.ANY);
 
         assertThat(path.doWork()).isTrue();
     }
@@ -194,7 +195,8 @@ final class InputPathTest implements LogWriter {
     }
 
     private Progress withDueTimer(long index) {
-        return new Progress(index, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, KeyUsage.NONE, Versions.ANY);
+        return new Progress(
+                index, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, Versions.ANY);
     }
 
     private InputPath congestedPathWithOneEntryInFlight() {
@@ -308,7 +310,8 @@ final class InputPathTest implements LogWriter {
     @Test
     void noTimerFiresBeforeTheLogSaysWhichVersionRuns() {
         InputPath path = path();
-        mostAdvanced = new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, KeyUsage.NONE, 2);
+        mostAdvanced =
+                new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 2);
         level = null;
         assertThat(path.doWork()).isFalse();
 
@@ -356,8 +359,9 @@ final class InputPathTest implements LogWriter {
         path.doWork();
 
         List<Input> expected = List.of(
-                new Input.Submit(1, 2, 7, 4, false, 0, 2, ReleaseLevel.COVERED, owner, RequestKey.of("caller", "key")),
-                new Input.Submit(1, 2, 7, 4, true, 0, 0, ReleaseLevel.LOCAL, owner, null));
+                new Input.Submit(
+                        1, 2, 7, 4, false, 0, 2, ReleaseLevel.COVERED, owner, RequestKey.of("caller", "key"), ""),
+                new Input.Submit(1, 2, 7, 4, true, 0, 0, ReleaseLevel.LOCAL, owner, null, ""));
         assertThat(lastEntry)
                 .isEqualTo(InputBatch.of(1, 1, logTime, expected, new byte[] {8, 9})
                         .bytes());
@@ -469,7 +473,8 @@ final class InputPathTest implements LogWriter {
     }
 
     private static Progress progress(long index, int version) {
-        return new Progress(index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, KeyUsage.NONE, version);
+        return new Progress(
+                index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, false, KeyUsage.NONE, version);
     }
 
     private InputPath path() {

@@ -124,7 +124,7 @@ class FlushDelayTest {
     }
 
     private static Input submit(ReleaseLevel level) {
-        return new Input.Submit(1, 1, 1, 0, false, 0, 0, level, Owner.NONE, null);
+        return new Input.Submit(1, 1, 1, 0, false, 0, 0, level, Owner.NONE, null, "");
     }
 
     private static InputBatch batch(long index, Input... inputs) {

@@ -68,7 +68,7 @@ final class AcceptedPeerTest {
     @Test
     void aHelloCarriesTheAddressesForClientsUnlessItIsOlder() throws Exception {
         Hello plain = new Hello("g", "n2", "n1", "same");
-        Hello declaring = plain.with(new ClientAddresses("n2:8000", "localhost:8102"));
+        Hello declaring = plain.with(new ClientAddresses("n2:8000", "localhost:8102"), "");
 
         assertThat(Hello.decode(declaring.encode())).isEqualTo(declaring);
         assertThat(Hello.decode(cut(plain.encode(), LATEST_FIELDS_BYTES))).isEqualTo(plain);
@@ -76,7 +76,8 @@ final class AcceptedPeerTest {
 
     @Test
     void aHelloThatEndsWithTheClaimIsOneOfANodeWithoutIdempotencyKeys() throws Exception {
-        byte[] today = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, 2)
+        byte[] today = new Hello(
+                        "g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, 2, "")
                 .encode();
 
         assertThat(Hello.decode(today).keysVersion()).isEqualTo(2);
@@ -86,7 +87,8 @@ final class AcceptedPeerTest {
     /** Which speaks today's protocol too, and has more to say. */
     @Test
     void welcomesANodeOfTheNextRelease() throws Exception {
-        Hello hello = new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, 2);
+        Hello hello =
+                new Hello("g", "n2", "n1", "same", "kv", 1, 7, true, ClientAddresses.UNKNOWN, Claim.IMPLIED, 2, "");
         byte[] today = hello.encode();
         byte[] next = Arrays.copyOf(today, today.length + 10);
         next[today.length - LATEST_FIELDS_BYTES - 1] = 2;

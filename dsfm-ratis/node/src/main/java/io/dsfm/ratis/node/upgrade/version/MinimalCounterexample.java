@@ -1,11 +1,16 @@
 package io.dsfm.ratis.node.upgrade.version;
 
+import static io.dsfm.ratis.core.ReleaseLevel.LOCAL;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.KeyStorage;
+import io.dsfm.ratis.core.Owner;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.testkit.Recording;
+import java.net.URLDecoder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,7 +117,10 @@ public record MinimalCounterexample(ComparedVersions versions, int outputBytesMa
             long client = Long.parseLong(words[3]);
             long session = sessions.computeIfAbsent(client, this::open);
             long number = numbers.merge(client, 1L, Long::sum);
-            pair.execute(batch(new Input.Submit(client, session, number, number - 1, false, 0, input.length), input));
+            String caller = words.length > 5 ? URLDecoder.decode(words[5].substring("as=".length()), UTF_8) : "";
+            Input submit = new Input.Submit(
+                    client, session, number, number - 1, false, 0, input.length, LOCAL, Owner.NONE, null, caller);
+            pair.execute(batch(submit, input));
         }
 
         private void advance(String time) {

@@ -38,6 +38,7 @@ final class PairedMachine implements StateMachine {
      * @param thrown the exception, or the cause of a fallback output; otherwise null
      */
     record Execution(
+            String caller,
             @Nullable ByteBuffer input,
             byte @Nullable [] output,
             @Nullable Throwable thrown) {}
@@ -76,7 +77,11 @@ final class PairedMachine implements StateMachine {
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         ByteBuffer copy = input.slice();
         first.execute(context, input, outputs);
-        last = mirror(copy, true, (machine, buffer) -> machine.execute(forSecond(context), copy.slice(), buffer));
+        last = mirror(
+                context.caller(),
+                copy,
+                true,
+                (machine, buffer) -> machine.execute(forSecond(context), copy.slice(), buffer));
     }
 
     @Override
@@ -85,7 +90,7 @@ final class PairedMachine implements StateMachine {
         first.onTimer(context, timerId, outputs);
         last = wasStep
                 ? null
-                : mirror(null, false, (machine, buffer) -> machine.onTimer(forSecond(context), timerId, buffer));
+                : mirror("", null, false, (machine, buffer) -> machine.onTimer(forSecond(context), timerId, buffer));
     }
 
     /** The log has no steps for the second machine, so it takes them all before it is compared. */
@@ -102,19 +107,26 @@ final class PairedMachine implements StateMachine {
                 context.sequence(),
                 context.timestampNanos(),
                 context.clientId(),
+                context.caller(),
                 context.isReplay(),
                 secondVersion);
     }
 
     private record SecondContext(
-            long index, long sequence, long timestampNanos, long clientId, boolean isReplay, int activeVersion)
+            long index,
+            long sequence,
+            long timestampNanos,
+            long clientId,
+            String caller,
+            boolean isReplay,
+            int activeVersion)
             implements InputContext {}
 
     private interface Call {
         void on(StateMachine machine, Output buffer);
     }
 
-    private @Nullable Execution mirror(@Nullable ByteBuffer input, boolean isReplyDue, Call call) {
+    private @Nullable Execution mirror(String caller, @Nullable ByteBuffer input, boolean isReplyDue, Call call) {
         StateMachine machine = second;
         if (machine == null) {
             return null;
@@ -123,9 +135,9 @@ final class PairedMachine implements StateMachine {
         buffer.begin(isReplyDue);
         try {
             call.on(machine, buffer);
-            return new Execution(input, buffer.end(), buffer.failure());
+            return new Execution(caller, input, buffer.end(), buffer.failure());
         } catch (Throwable e) {
-            return new Execution(input, null, e);
+            return new Execution(caller, input, null, e);
         }
     }
 

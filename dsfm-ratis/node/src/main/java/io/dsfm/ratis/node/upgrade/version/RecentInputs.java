@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.upgrade.version;
 
+import io.dsfm.statemachine.testkit.Recording;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ final class RecentInputs {
     private static final long BYTES_MAX = 4 << 20;
 
     /** An executed input, with a null payload for a timer. */
-    private record Step(long index, long timestampNanos, long clientId, byte @Nullable [] input) {
+    private record Step(long index, long timestampNanos, long clientId, String caller, byte @Nullable [] input) {
         long sizeBytes() {
             return 64L + (input == null ? 0 : input.length);
         }
@@ -42,8 +43,8 @@ final class RecentInputs {
         isFromBeginning = isBeginning;
     }
 
-    void add(long index, long timestampNanos, long clientId, @Nullable ByteBuffer input) {
-        Step step = new Step(index, timestampNanos, clientId, input == null ? null : OutputParts.bytes(input));
+    void add(long index, long timestampNanos, long clientId, String caller, @Nullable ByteBuffer input) {
+        Step step = new Step(index, timestampNanos, clientId, caller, input == null ? null : OutputParts.bytes(input));
         if (isFromBeginning && first.size() < FIRST_MAX && firstBytes < BYTES_MAX) {
             first.add(step);
             firstBytes += step.sizeBytes();
@@ -73,7 +74,8 @@ final class RecentInputs {
                             : "input " + when + step.clientId + " "
                                     + (step.input.length == 0
                                             ? "-"
-                                            : HexFormat.of().formatHex(step.input)));
+                                            : HexFormat.of().formatHex(step.input))
+                                    + Recording.callerSuffix(step.caller));
         }
         return lines;
     }

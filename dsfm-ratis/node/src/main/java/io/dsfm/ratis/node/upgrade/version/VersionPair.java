@@ -226,7 +226,7 @@ public final class VersionPair implements AutoCloseable {
             restoreIfStale();
             return;
         }
-        recent.add(answer.index(), answer.timestampNanos(), outcome.clientId(), execution.input());
+        recent.add(answer.index(), answer.timestampNanos(), outcome.clientId(), execution.caller(), execution.input());
         Compared compared = new Compared(
                 answer.sequence(), answer.timestampNanos(), outcome.clientId(), outcome.number(), execution.input());
         Given earlier = OutputParts.read(answer.output());

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.KeyStorage;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.jar.LedgerRelease;
@@ -255,5 +257,16 @@ final class VersionPairTest {
         assertThat(smallest).containsExactly("input 1 1000 1 6f6464 # odd");
         assertThat(MinimalCounterexample.find(versions, OUTPUT_BYTES, "even: reply", recording, Duration.ofSeconds(20)))
                 .isEmpty();
+    }
+
+    @Test
+    void theShadowAndTheCounterexampleHaveTheCaller() throws Exception {
+        ComparedVersions versions = versions("wrong");
+        Input named = new Input.Submit(CLIENT, 1, 1, 0, false, 0, 4, ReleaseLevel.LOCAL, Owner.NONE, null, "odd #1");
+        pair(versions, new Findings(versions)).execute(batch(named, "book"));
+
+        assertThat(MinimalCounterexample.find(
+                        versions, OUTPUT_BYTES, "book: reply", newKinds.get("book: reply"), Duration.ofSeconds(20)))
+                .containsExactly("input 1 1000 1 626f6f6b as=odd+%231 # book");
     }
 }

@@ -1,0 +1,106 @@
+package io.dsfm.ratis.api.grpc;
+
+import io.dsfm.ratis.api.call.Authenticator;
+import io.dsfm.ratis.api.call.Authenticator.Verdict;
+import io.dsfm.ratis.api.call.Methods;
+import io.dsfm.ratis.api.transport.Listener;
+import io.grpc.Attributes;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Starts a call once its token is verified, as the token's caller, and ends a stream when the token expires.
+ *
+ * <p>Threading: the port's event loop, which {@code loop} returns.
+ */
+public record TokenInterceptor(Authenticator tokens, Methods methods, Supplier<ScheduledExecutorService> loop)
+        implements ServerInterceptor {
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        CompletableFuture<Verdict> verdict = tokens.authenticate(
+                call.getMethodDescriptor().getFullMethodName(),
+                UnaryHandler.caller(call),
+                UnaryHandler.values(headers, Authenticator.HEADER));
+        return verdict.isDone()
+                ? start(verdict.join(), call, headers, next)
+                : new Deferred<>(verdict.thenApplyAsync(
+                        late -> start(late, call, headers, next),
+                        Context.current().fixedContextExecutor(loop.get())));
+    }
+
+    private <Q, R> ServerCall.Listener<Q> start(
+            Verdict verdict, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        if (verdict.refusal() != null) {
+            methods.onAnswered(verdict.refusal().answer(), 0);
+            Replies.fail(call, verdict.refusal().answer());
+            return new ServerCall.Listener<>() {};
+        }
+        Attributes attributes = call.getAttributes().toBuilder()
+                .set(Listener.CALLER, verdict.caller())
+                .build();
+        EndableCall<Q, R> admitted = new EndableCall<>(call) {
+            @Override
+            public Attributes getAttributes() {
+                return attributes;
+            }
+        };
+        if (verdict.expiryMillis() != Verdict.NEVER
+                && !call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+            Runnable end = () -> admitted.end(Status.UNAUTHENTICATED.withDescription("the token has expired"));
+            long leftMillis = verdict.expiryMillis() - System.currentTimeMillis();
+            Future<?> timer = loop.get().schedule(end, leftMillis, TimeUnit.MILLISECONDS);
+            Context.current().addListener(over -> timer.cancel(false), Runnable::run);
+        }
+        return next.startCall(admitted, headers);
+    }
+
+    /** Holds back a call's events, in order, until its handler has started. No message arrives before that. */
+    private static final class Deferred<Q> extends ServerCall.Listener<Q> {
+        private CompletableFuture<ServerCall.Listener<Q>> handler;
+
+        Deferred(CompletableFuture<ServerCall.Listener<Q>> handler) {
+            this.handler = handler;
+        }
+
+        private void pass(Consumer<ServerCall.Listener<Q>> event) {
+            handler = handler.whenComplete((started, failure) -> event.accept(started));
+        }
+
+        @Override
+        public void onMessage(Q message) {
+            pass(started -> started.onMessage(message));
+        }
+
+        @Override
+        public void onHalfClose() {
+            pass(ServerCall.Listener::onHalfClose);
+        }
+
+        @Override
+        public void onReady() {
+            pass(ServerCall.Listener::onReady);
+        }
+
+        @Override
+        public void onCancel() {
+            pass(ServerCall.Listener::onCancel);
+        }
+
+        @Override
+        public void onComplete() {
+            pass(ServerCall.Listener::onComplete);
+        }
+    }
+}
