@@ -72,6 +72,11 @@ public interface TextFormat {
         return Map.of();
     }
 
+    /** Like {@link #eventFields}, for an input. */
+    default Map<String, Object> inputFields(ByteBuffer input) {
+        return Map.of();
+    }
+
     /** Like {@link #eventFields}, for the answer to a query. */
     default Map<String, Object> answerFields(ByteBuffer answer) {
         return Map.of();

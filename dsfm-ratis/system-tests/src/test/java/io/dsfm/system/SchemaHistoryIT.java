@@ -63,6 +63,7 @@ final class SchemaHistoryIT {
                                                 "message Transferred .*",
                                                 "message Transferred { int64 from = 1; int64 to = 2; string note = 4; }")
                                         .replace("service Ledger", "service Bank")
+                                        .replaceFirst("(message TransferRequest [^}]*)", "$1 string memo = 9; ")
                                 + "message Voucher { message Transferred {} }",
                         java -> java.replace(
                                         "setTo(request.getTo()).setCents(request.getCents())", "setTo(request.getTo())")
@@ -90,8 +91,9 @@ final class SchemaHistoryIT {
         stop(node);
         Files.delete(workspace.directory().resolve("first.jar"));
         start("{variant: heap, jar: second.jar}");
-        assertThat(client("tail --from 1 --event Transferred --count 2").finish())
-                .containsSubsequence(WITH_CENTS, WITH_NOTE);
+        assertThat(client("tail --from 1 --event Transferred --count 2 --requests")
+                        .finish())
+                .containsSubsequence("request: " + TRANSFER, WITH_CENTS, "\"cents\": 5, \"memo\": \"\"}", WITH_NOTE);
         Files.delete(workspace.directory().resolve("second.jar"));
         assertThat(dsfm("query --deadline 2m --config n1.yaml GetAccount '{\"id\": 2}'")
                         .finish())

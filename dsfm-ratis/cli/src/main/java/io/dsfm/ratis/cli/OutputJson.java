@@ -16,6 +16,12 @@ record OutputJson(TextFormat format) {
         static final ObjectMapper JSON = new ObjectMapper();
     }
 
+    void putRequest(ObjectNode node, byte[] input) {
+        node.put("request", format.formatInput(ByteBuffer.wrap(input)))
+                .put("requestHex", HexFormat.of().formatHex(input));
+        putFields(node, "requestFields", format.inputFields(ByteBuffer.wrap(input)));
+    }
+
     void putReply(ObjectNode node, byte[] reply) {
         node.put("reply", format.formatReply(ByteBuffer.wrap(reply)))
                 .put("replyHex", HexFormat.of().formatHex(reply));

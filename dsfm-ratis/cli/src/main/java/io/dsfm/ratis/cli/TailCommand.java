@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.client.ResultStream;
 import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.stream.StreamResult;
 import java.io.BufferedOutputStream;
@@ -65,6 +66,9 @@ final class TailCommand extends GroupCommand {
     @Option(names = "--count", paramLabel = "N", description = "Stop after N results.")
     private @Nullable Long count;
 
+    @Option(names = "--requests", description = "Also print each request and its caller. Needs the right inspect.")
+    private boolean showsRequests;
+
     @Option(
             names = "--source",
             paramLabel = "NODE",
@@ -118,10 +122,10 @@ final class TailCommand extends GroupCommand {
     }
 
     private ExitCode show(ResultStream stream, Formats formats, PrintWriter out, OutputStream bytes)
-            throws IOException, InterruptedException, CommandException {
+            throws IOException, InterruptedException, CommandException, ConfigException {
         boolean isColoured = !text.json() && Ansi.AUTO.enabled();
         long left = count == null ? Long.MAX_VALUE : count;
-        try {
+        try (LoggedRequests requests = showsRequests ? new LoggedRequests(group) : null) {
             while (left > 0) {
                 StreamResult result = stream.take(Duration.ZERO);
                 if (result == null) {
@@ -134,7 +138,8 @@ final class TailCommand extends GroupCommand {
                     requireReached(stream);
                     continue;
                 }
-                out.println(new TailText(formats.at(result.index()), text.json(), isColoured).lines(result));
+                var request = requests == null || result.isTimer() ? null : requests.of(result, stream.groupId());
+                out.println(new TailText(formats.at(result.index()), text.json(), isColoured, request).lines(result));
                 bytes.write(result.encoded());
                 left--;
             }

@@ -3,6 +3,8 @@ package io.dsfm.ratis.cli;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.dsfm.ratis.proto.LoggedInput;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
@@ -11,6 +13,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Formats a result of the stream, either as a line with the reply followed by one line per event, or as one line of
@@ -18,7 +21,11 @@ import java.util.Locale;
  *
  * <p>Threading: immutable.
  */
-record TailText(TextFormat format, boolean isJson, boolean isColoured) {
+record TailText(
+        TextFormat format,
+        boolean isJson,
+        boolean isColoured,
+        @Nullable LoggedInput request) {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -44,12 +51,25 @@ record TailText(TextFormat format, boolean isJson, boolean isColoured) {
                 .append(time)
                 .append("  ")
                 .append(who);
+        if (request != null) {
+            String caller = request.getCaller().isEmpty() ? "" : " by " + new TextNode(request.getCaller());
+            String text = request.hasInput()
+                    ? caller + ": "
+                            + format.formatInput(
+                                    ByteBuffer.wrap(request.getInput().toByteArray()))
+                    : " unavailable: " + whyUnavailable(request);
+            lines.append(System.lineSeparator()).append(EVENT_INDENT).append(coloured(33, "request" + text));
+        }
         for (StreamResult.Event event : result.events()) {
             lines.append(System.lineSeparator())
                     .append(EVENT_INDENT)
                     .append(coloured(36, format.formatEvent(event.type(), ByteBuffer.wrap(event.payload()))));
         }
         return lines.toString();
+    }
+
+    private static String whyUnavailable(LoggedInput request) {
+        return request.getAmbiguous() ? "several requests have this number" : "no longer in the log";
     }
 
     private String method(StreamResult result) {
@@ -74,6 +94,13 @@ record TailText(TextFormat format, boolean isJson, boolean isColoured) {
             String method = method(result);
             if (!method.isEmpty()) {
                 node.put("method", method);
+            }
+            if (request != null && request.hasInput()) {
+                output.putRequest(
+                        node.put("caller", request.getCaller()),
+                        request.getInput().toByteArray());
+            } else if (request != null) {
+                node.put("requestUnavailable", whyUnavailable(request));
             }
             output.putReply(node, result.reply());
         }

@@ -9,11 +9,21 @@ import java.util.function.Function;
 
 /**
  * Formats a service's result if the group cannot tell which version produced it. This uses the first
- * format that knows all of its types and fields. It does not format requests.
+ * format that knows all of its types and fields. It does not parse requests.
  *
  * @param formats the most likely first
  */
 record VersionedResults(List<TextFormat> formats) implements TextFormat {
+
+    @Override
+    public String formatInput(ByteBuffer input) {
+        return choose(format -> format.formatInput(input.duplicate())).formatInput(input);
+    }
+
+    @Override
+    public Map<String, Object> inputFields(ByteBuffer input) {
+        return choose(format -> format.formatInput(input.duplicate())).inputFields(input);
+    }
 
     @Override
     public String formatReply(ByteBuffer reply) {

@@ -175,6 +175,14 @@ final class ClientCommandsTest {
     }
 
     @Test
+    void tailWithRequestsNamesAnOlderNodeAsTheCause() {
+        CommandRun run = run("tail", "--hex", "--requests", "--deadline", "1s");
+
+        assertThat(run.exitCode()).isEqualTo(4);
+        assertThat(run.err()).contains("runs a DSFM version without --requests");
+    }
+
+    @Test
     void tailFromBeyondTheNewestResultMindsItsDeadline() {
         first.onSubscribe((request, sink) -> sink.onSubscribed(Subscribed.newBuilder()
                 .setSubscriptionId(request.getSubscriptionId())

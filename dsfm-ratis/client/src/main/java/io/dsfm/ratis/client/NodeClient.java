@@ -14,6 +14,8 @@ import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.DifferencesRequest;
 import io.dsfm.ratis.proto.HistoryRequest;
+import io.dsfm.ratis.proto.InputsRequest;
+import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Query;
@@ -171,6 +173,13 @@ public final class NodeClient implements AutoCloseable {
                 .thenApply(frame -> new DatedAnswer(
                         frame.getAnswer().getAnswer().toByteArray(),
                         Duration.ofNanos(frame.getAnswer().getAgeNanos())));
+    }
+
+    /** Reads a page of requests from the committed log. The node's {@link #welcome} must say that it can. */
+    public CompletableFuture<LoggedInputs> inputs(long fromIndex) {
+        var request = InputsRequest.newBuilder().setFromIndex(fromIndex);
+        return ask(id -> ClientFrame.newBuilder().setInputs(request.setCorrelationId(id)))
+                .thenApply(NodeFrame::getInputs);
     }
 
     /** Makes the node take a snapshot. */
@@ -404,6 +413,7 @@ public final class NodeClient implements AutoCloseable {
             switch (frame.getKindCase()) {
                 case WELCOME -> welcomed.complete(frame.getWelcome());
                 case ANSWER -> complete(frame.getAnswer().getCorrelationId(), frame);
+                case INPUTS -> complete(frame.getInputs().getCorrelationId(), frame);
                 case STATUS -> complete(frame.getStatus().getCorrelationId(), frame);
                 case SNAPSHOT_TAKEN -> complete(frame.getSnapshotTaken().getCorrelationId(), frame);
                 case BACKUP_PIECE -> complete(frame.getBackupPiece().getCorrelationId(), frame);

@@ -63,6 +63,7 @@ final class AccessGuard {
             case OPEN_SESSION, SUBMIT, KEEP_ALIVE -> Right.SUBMIT;
             case QUERY -> Right.QUERY;
             case DEPLOY -> Right.DEPLOY;
+            case INPUTS -> Right.INSPECT;
             case SUBSCRIBE -> Right.FOLLOW;
             case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE, BOOTSTRAP, STOP_NOTICE, SKIP ->
                 Right.ADMINISTER;
@@ -116,6 +117,7 @@ final class AccessGuard {
         return switch (frame.getKindCase()) {
             case OPEN_SESSION -> frame.getOpenSession().getCorrelationId();
             case QUERY -> frame.getQuery().getCorrelationId();
+            case INPUTS -> frame.getInputs().getCorrelationId();
             case STATUS -> frame.getStatus().getCorrelationId();
             case SNAPSHOT -> frame.getSnapshot().getCorrelationId();
             case TRANSFER -> frame.getTransfer().getCorrelationId();

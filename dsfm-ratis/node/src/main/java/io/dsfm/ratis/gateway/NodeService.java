@@ -11,6 +11,7 @@ import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Refusal;
@@ -200,6 +201,11 @@ public interface NodeService {
 
     /** Transfers leadership. Completes when the target node is the leader. */
     CompletableFuture<Void> transfer(String node);
+
+    /** Reads a page of requests from the committed log. */
+    default CompletableFuture<LoggedInputs> inputs(long fromIndex) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node has no log"));
+    }
 
     /** Lets this node bootstrap the group for a short time, if all voters are empty. */
     default void permitBootstrap() {}

@@ -144,6 +144,14 @@ final class RequestAdapter {
                         reply -> NodeFrame.newBuilder()
                                 .setDeployReply(reply.toBuilder().setCorrelationId(id)));
             }
+            case INPUTS -> {
+                long id = frame.getInputs().getCorrelationId();
+                call(
+                        id,
+                        () -> node.inputs(frame.getInputs().getFromIndex()),
+                        page -> NodeFrame.newBuilder()
+                                .setInputs(page.toBuilder().setCorrelationId(id)));
+            }
             case TRANSFER -> {
                 long id = frame.getTransfer().getCorrelationId();
                 String target = frame.getTransfer().getNode();

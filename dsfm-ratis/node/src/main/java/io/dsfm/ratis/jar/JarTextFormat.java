@@ -28,6 +28,11 @@ record JarTextFormat(TextFormat format, ContextLoader contextLoader) implements 
     }
 
     @Override
+    public Map<String, Object> inputFields(ByteBuffer input) {
+        return contextLoader.call(() -> format.inputFields(input));
+    }
+
+    @Override
     public String formatReply(ByteBuffer reply) {
         return contextLoader.call(() -> format.formatReply(reply));
     }

@@ -9,6 +9,7 @@ import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.gateway.Requests;
 import io.dsfm.ratis.gateway.StreamSink;
 import io.dsfm.ratis.node.backup.BackupSender;
+import io.dsfm.ratis.node.request.InputRequests;
 import io.dsfm.ratis.node.request.LogCompatibility;
 import io.dsfm.ratis.node.request.MemberDirectory;
 import io.dsfm.ratis.node.request.MemberRequests;
@@ -26,6 +27,7 @@ import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.OpenSession;
@@ -60,6 +62,7 @@ final class NodeBackend implements NodeService {
     private final SessionRequests sessions;
     private final ReadRequests reads;
     private final TableViews tables;
+    private final InputRequests inputs = new InputRequests();
     private final MemberRequests members;
 
     NodeBackend(NodeParts parts, StatusReader statusReader, BackupSender backups, LogCompatibility compatibility) {
@@ -101,6 +104,7 @@ final class NodeBackend implements NodeService {
                 .setMaxFrameBytes(
                         WireProtocol.clientFrameBytes(parts.config.limits().inputBytes()))
                 .setMaxInputBytes(parts.config.limits().inputBytes())
+                .setSupportsInputs(true)
                 .setSupportsKeys(true)
                 .setSupportsVouchers(true)
                 .setSupportsHistory(true)
@@ -189,6 +193,11 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
         return reads.queryHere(caller, query);
+    }
+
+    @Override
+    public CompletableFuture<LoggedInputs> inputs(long fromIndex) {
+        return inputs.read(parts.log.reader(), fromIndex);
     }
 
     @Override

@@ -87,6 +87,13 @@ public final class JsonText implements TextFormat {
     }
 
     @Override
+    public Map<String, Object> inputFields(ByteBuffer input) {
+        Envelope call = envelope(input);
+        MethodDescriptor method = call == null ? null : schema.method(call.name());
+        return method == null ? Map.of() : fields(method.getInputType(), call.body());
+    }
+
+    @Override
     public String formatReply(ByteBuffer bytes) {
         Reply reply = reply(bytes);
         if (reply == null) {
