@@ -6,6 +6,7 @@ import io.dsfm.demo.ColdNodes;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeProcess;
@@ -55,7 +56,10 @@ final class IndexIT {
             activate(2);
             awaitAccount(ACCOUNTS);
 
+            assertThat(isListedAsIncomplete()).isFalse();
+
             activate(1);
+            assertThat(isListedAsIncomplete()).isTrue();
             client.submit(LedgerLoad.request("Open", ACCOUNTS + 1, 5)).join();
             await(this::haveShadowsComparedWithoutDifference);
             activate(2);
@@ -86,6 +90,12 @@ final class IndexIT {
         try (NodeClient node =
                 NodeClient.connect(leader.clientAddress(), leader.config().group(), TIMEOUT)) {
             assertThat(node.activate(version).join().getProblem()).isEmpty();
+        }
+    }
+
+    private boolean isListedAsIncomplete() {
+        try (TableView view = TableView.open(client)) {
+            return view.tables().stream().anyMatch(table -> table.getIncomplete());
         }
     }
 

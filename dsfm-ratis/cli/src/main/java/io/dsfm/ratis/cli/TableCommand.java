@@ -53,7 +53,7 @@ final class TableCommand extends DsfmCommand {
                 text.add(
                         table.getName(),
                         table.getKeyType(),
-                        table.getRowType(),
+                        table.getRowType() + (table.getIncomplete() ? " (incomplete)" : ""),
                         table.getRows(),
                         bytes < 0 ? "?" : bytes);
                 objects.add(NODES.objectNode()
@@ -62,6 +62,7 @@ final class TableCommand extends DsfmCommand {
                         .put("rowType", table.getRowType())
                         .put("rows", table.getRows())
                         .put("bytes", bytes)
+                        .put("incomplete", table.getIncomplete())
                         .toString());
             }
             (json ? objects : text.lines()).forEach(lines::println);

@@ -165,6 +165,9 @@ abstract class TableReadCommand extends GroupCommand {
         if (limit < 1) {
             throw usageError("--limit: found " + limit + "; accepted: 1 or more");
         }
+        if (table.getIncomplete()) {
+            printError("warning: the index is incomplete, or no longer declared: index=" + table.getName());
+        }
         ByteProgress progress = new ByteProgress(err(), "of " + table.getName() + " read", System::nanoTime);
         long count = 0;
         for (var rows = view.rows(table.getName(), prefix).iterator(); count < limit && rows.hasNext(); count++) {

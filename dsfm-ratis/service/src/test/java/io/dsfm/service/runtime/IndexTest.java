@@ -67,6 +67,18 @@ class IndexTest {
     }
 
     @Test
+    void isIncompleteAfterAVersionThatDidNotMaintainIt() {
+        tester.upgrade(Indexed.First.class);
+        for (int id = 0; id < 100; id++) {
+            run(id + "=a");
+        }
+        tester.upgrade(Indexed.None.class);
+        run("100=b");
+        tester.upgrade(Indexed.First.class);
+        assertThat(read("complete")).isEqualTo("false");
+    }
+
+    @Test
     void aMigrationKeepsTheIndexUpToDateAndATableCannotTakeItsName() {
         tester.upgrade(Indexed.First.class);
         run("1=a");

@@ -33,7 +33,10 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
     private static final int PAGE_BYTES_MAX = 256 << 10;
 
     public static TablePage.Builder origin(Replica replica) {
-        return TablePage.newBuilder().setSequence(replica.sequence()).setChainDigest(replica.chainDigest());
+        return TablePage.newBuilder()
+                .setSequence(replica.sequence())
+                .setChainDigest(replica.chainDigest())
+                .setVersion(replica.version());
     }
 
     /** Copies the deadlines that a request needs. Copying all of them could delay results. */
@@ -95,8 +98,17 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
             summary.getTablesList().stream()
                     .filter(size -> size.getName().equals(table.getName()))
                     .forEach(table::mergeFrom);
+            table.setIncomplete(table.getRowType().equals("dsfm.IndexEntry") && !isComplete(table.getName()));
         }
         return all.build().getTablesList();
+    }
+
+    /** The service's class {@code IndexRows} defines the status: a phase, from 2 on if filled, and a version. */
+    private boolean isComplete(String index) throws IOException {
+        return rows.scan("$unindexed:" + index, ByteString.EMPTY, 1).isEmpty()
+                && rows.scan("$index:" + index, ByteString.EMPTY, 1).stream()
+                        .map(row -> row.getValue().asReadOnlyByteBuffer())
+                        .anyMatch(status -> status.get() >= 2 && status.getInt() == origin.getVersion());
     }
 
     private List<TableRow> timer(int number) throws IOException {
