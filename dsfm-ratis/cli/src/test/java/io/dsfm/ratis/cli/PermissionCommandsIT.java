@@ -84,7 +84,7 @@ final class PermissionCommandsIT {
 
             assertRefused("query", "query", "--hex", "00");
             assertRefused("follow", "tail", "--hex", "--from", "first", "--count", "1");
-            assertRefused("inspect", run("ops", "tail", "--hex", "--requests"));
+            assertRefused("inspect", "tail", "--hex", "--requests");
             assertRefused("administer", "snapshot");
             // A transfer to the leader asks for nothing, so the first other node decides.
             CommandRun transfer = EchoGroup.NODES.stream()
