@@ -234,7 +234,8 @@ final class DeployCommand extends SwitchCommand {
                                                 answer.address()
                                                         + " runs an earlier version of dsfm that cannot deploy: upgrade it first")));
             } else if (answer.exitCode() == ExitCode.FAILED) {
-                throw new CommandException(ExitCode.FAILED, answer.address() + ": " + answer.reason());
+                String detail = answer.reason().replaceFirst("(?s).*?detail=(.*), leader=.*", "$1");
+                throw new CommandException(ExitCode.FAILED, answer.address() + ": " + detail);
             } else {
                 printError("warning: going on without " + answer.address() + ": " + answer.reason());
             }

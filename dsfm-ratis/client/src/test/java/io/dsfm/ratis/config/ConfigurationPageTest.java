@@ -127,6 +127,7 @@ final class ConfigurationPageTest {
                 "listen.tunnels", config.network().tunnels() ? "on" : "off"); // written only with other listen settings
         defaults.put("arbiter.digest-interval", "" + config.arbiter().digestInterval()); // written only if changed
         defaults.put("bootstrap", NodeConfigWriter.name(config.bootstrap())); // written only if changed
+        defaults.put("deploy", config.network().deploy() ? "on" : "off"); // written only if changed
         defaults.put("callers", config.network().callers() ? "on" : "auto"); // written only if changed
         Idempotency keys = config.sessions().idempotency(); // written only if changed
         defaults.put("idempotency.min-retention", DurationText.format(keys.minRetention()));

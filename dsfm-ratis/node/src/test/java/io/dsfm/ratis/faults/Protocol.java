@@ -204,6 +204,8 @@ enum Protocol {
     DEPLOY(3, 3, ACTIVATION, JAR_FETCH) {
         @Override
         Runnable prepare(Stage stage) throws Exception {
+            stage.operator.transferTo("n1"); // the subject asks the first member, whose role must not vary
+            stage.leader = "n1";
             stage.subject = stage.followers().get(0);
             Path jar = Journal.jar(stage.cluster.file("right.jar"), Journal.Deployed.class);
             stage.operator.stage(stage.subject, Journal.jar(stage.cluster.file("wrong.jar"), Journal.Replaced.class));

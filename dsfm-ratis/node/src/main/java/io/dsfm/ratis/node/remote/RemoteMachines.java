@@ -92,7 +92,7 @@ public final class RemoteMachines {
                 process = start();
             }
             if (isClosed) {
-                process.kill("the node is shutting down");
+                process.kill("its instance or shadow was stopped");
             }
             RemoteMachine created = handshake(process);
             machine = created;
@@ -190,7 +190,7 @@ public final class RemoteMachines {
     /** Kills the host and prevents new ones from running. */
     public void close() {
         isClosed = true;
-        process.kill("the node is shutting down");
+        process.kill("its instance or shadow was stopped");
     }
 
     public StateMachineProvider provider() {

@@ -14,11 +14,13 @@ import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ import org.slf4j.event.Level;
 public final class JarKeeper {
 
     private static final Logger LOG = LoggerFactory.getLogger(JarKeeper.class);
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     final InstalledBuilds builds;
     final Execution execution;
@@ -44,6 +47,8 @@ public final class JarKeeper {
     private final JarStore store;
     /** For each instance, the last activation index at which it was restarted without its jar. */
     private final long[] retriedIndex;
+    /** When a fetch from each node last failed. A jar that does not load here would otherwise be fetched nonstop. */
+    private final Map<String, Long> failedNanos = new HashMap<>();
 
     private final RateLimitedWarning warning = new RateLimitedWarning();
     /** The jars whose activation may be on its way to this node, with the index of the activation before it. */
@@ -125,14 +130,18 @@ public final class JarKeeper {
     }
 
     private void fetch(int version, long jar) throws InterruptedException {
+        failedNanos.values().removeIf(nanos -> System.nanoTime() - nanos > RETRY_NANOS);
         for (String node : peers.connected()) {
             try {
-                if (store.find(version, jar).isEmpty() && peers.tryFetch(node, version, jar)) {
+                if (store.find(version, jar).isEmpty()
+                        && !failedNanos.containsKey(node)
+                        && peers.tryFetch(node, version, jar)) {
                     LOG.info("fetched the jar of version {}: from={}", version, node);
                     hold(version, jar); // while the instances replay the log before its activation
                     install();
                 }
             } catch (IOException e) {
+                failedNanos.put(node, System.nanoTime());
                 warning.log(
                         LOG, Level.WARN, node, "cannot fetch the jar of version " + version + ": " + e.getMessage());
             }
