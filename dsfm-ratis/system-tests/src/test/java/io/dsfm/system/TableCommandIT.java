@@ -6,6 +6,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.TableView;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.system.Workspace.Program;
 import java.io.IOException;
@@ -78,9 +79,13 @@ final class TableCommandIT {
 
         assertThat(dump).hasLineCount(ROWS + 1).endsWith("{\"key\": 2101, \"row\": {\"id\": 2101, \"cents\": 7}}\n");
         assertThat(timers).hasLineCount(ROWS).contains("\"id\": 2100", "ledger.TransferRequest\", \"from\": 1");
-        assertThat(run("table dump accounts --from data --config n1.yaml")).isEqualTo(dump);
-        assertThat(run("table timers --json --from b")).isEqualTo(timers);
-        assertThat(dsfm("table dump accounts --format csv --from b").finish())
+        assertThat(run("table dump accounts --from b")).isEqualTo(dump);
+        assertThat(run("table timers --json --from data")).isEqualTo(timers);
+
+        // Only the snapshot and its catalog are left.
+        FileTree.delete(directory.resolve("data/jars"));
+        Files.deleteIfExists(directory.resolve("data/versions"));
+        assertThat(dsfm("table dump accounts --format csv --from data").finish())
                 .contains("key,id,cents", "2100,2100,100", "at sequence 4200 lack later inputs in the log (1)");
     }
 

@@ -196,7 +196,10 @@ public final class NodeClient implements AutoCloseable {
      * @param fromOldest whether to start at the oldest retained data instead of the newest snapshot
      */
     public CompletableFuture<BackupPiece> backup(long throughIndex, boolean fromOldest) {
-        return backup(BackupRequest.newBuilder().setThroughIndex(throughIndex).setFromOldest(fromOldest));
+        return backup(BackupRequest.newBuilder()
+                .setThroughIndex(throughIndex)
+                .setFromOldest(fromOldest)
+                .setWithJars(true));
     }
 
     /** Fetches the next piece of a backup, given the most recent one. */

@@ -75,7 +75,12 @@ public final class BackupSender implements AutoCloseable {
                 id,
                 timeout,
                 out -> StoredBackup.write(
-                        group, request.getFromOldest(), origin.get(), awaitSettled(request.getThroughIndex()), out));
+                        group,
+                        request.getFromOldest(),
+                        request.getWithJars(),
+                        origin.get(),
+                        awaitSettled(request.getThroughIndex()),
+                        out));
         transfers.put(id, started);
         started.start(() -> remove(id));
         return started;

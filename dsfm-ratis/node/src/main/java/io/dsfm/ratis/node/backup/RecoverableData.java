@@ -100,7 +100,7 @@ public record RecoverableData(
     public void backUp(OutputStream out) throws IOException, DamagedDataException {
         Origin origin = new Origin(
                 owner.group(), joinState.identity(), owner.node(), owner.application(), owner.specificationVersion());
-        StoredBackup.write(RaftDirectory.of(directory, owner.group()), Extent.SALVAGE, origin, last.index(), out);
+        StoredBackup.write(RaftDirectory.of(directory, owner.group()), Extent.SALVAGE, true, origin, last.index(), out);
     }
 
     private static final class Reading {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.security.SecureRandom;
+import java.util.List;
 
 /**
  * Writes a backup from a node's data directory.
@@ -30,23 +31,31 @@ public final class StoredBackup {
      * Writes a snapshot and the log after it. The node may be running.
      *
      * @param isFromOldest whether to start from the oldest available data instead of the newest snapshot
+     * @param withJars false leaves out the jars unless one was deployed, so that an older reader accepts the backup
      * @param origin its version is used if neither the snapshot nor the log records one
      * @param throughIndex the last entry to include, which must be on disk. A snapshot beyond it is included whole
      * @param out neither flushed nor closed
      * @throws DamagedDataException if an entry up to {@code throughIndex} is corrupt or missing
      */
     public static void write(
-            RaftDirectory group, boolean isFromOldest, Origin origin, long throughIndex, OutputStream out)
+            RaftDirectory group,
+            boolean isFromOldest,
+            boolean withJars,
+            Origin origin,
+            long throughIndex,
+            OutputStream out)
             throws IOException, DamagedDataException {
-        write(group, isFromOldest ? Extent.FROM_OLDEST : Extent.FROM_NEWEST, origin, throughIndex, out);
+        write(group, isFromOldest ? Extent.FROM_OLDEST : Extent.FROM_NEWEST, withJars, origin, throughIndex, out);
     }
 
-    static void write(RaftDirectory group, Extent extent, Origin origin, long throughIndex, OutputStream out)
+    static void write(
+            RaftDirectory group, Extent extent, boolean withJars, Origin origin, long throughIndex, OutputStream out)
             throws IOException, DamagedDataException {
         try (SnapshotAndLog stored = SnapshotAndLog.open(group, extent)) {
             InputStream snapshot = stored.snapshotFile();
             long snapshotBytes = snapshot == null ? BackupHeader.NO_SNAPSHOT : stored.snapshotBytes();
             int version = stored.firstVersion(throughIndex);
+            List<StoredJar> jars = StoredJar.in(group.storage().resolve(".."));
             BackupWriter writer = new BackupWriter(
                     out,
                     new BackupHeader(
@@ -54,9 +63,9 @@ public final class StoredBackup {
                             System.currentTimeMillis(),
                             version == Versions.ANY ? origin : origin.with(version),
                             snapshotBytes),
-                    StoredJar.in(group.storage().resolve("..")).stream()
-                            .map(StoredJar::file)
-                            .toList());
+                    withJars || jars.stream().anyMatch(StoredJar::isDeployed)
+                            ? jars.stream().map(StoredJar::file).toList()
+                            : List.of());
             if (snapshot != null) {
                 writer.snapshot(snapshot, snapshotBytes);
             }

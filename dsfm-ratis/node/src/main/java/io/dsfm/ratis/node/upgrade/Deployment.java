@@ -85,6 +85,9 @@ public final class Deployment {
             thread.execute(() -> logFailure(this::resume));
             Future<?> unused =
                     thread.scheduleWithFixedDelay(() -> logFailure(this::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        } else if (builds.schema(builds.version()).length > 0) {
+            thread.execute(() -> logFailure(
+                    () -> OfflineJar.keep(builds.providers(builds.version()).get(0), config.dataDirectory())));
         }
     }
 
