@@ -79,7 +79,7 @@ final class NodeBackend implements NodeService {
                 parts.inputPath,
                 parts.execution,
                 parts.keySupport,
-                parts.callerSupport,
+                parts.jarAndCallerSupport,
                 compatibility);
         reads = new ReadRequests(
                 node, parts.log, parts.members, parts.leadership, parts.execution, peers.rivals, peers.staleness);
@@ -136,7 +136,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public @Nullable String whyNoCallers() {
-        String why = parts.callerSupport.refusal();
+        String why = parts.jarAndCallerSupport.refusal();
         return why != null && parts.log.isLeaderReady() ? why : null;
     }
 
@@ -306,7 +306,7 @@ final class NodeBackend implements NodeService {
 
     @Override
     public CompletableFuture<Activated> activate(int version, long jar) {
-        if (jar != DeployedJars.CONFIGURED && !parts.deploySupport.isSupported()) {
+        if (jar != DeployedJars.CONFIGURED && !parts.jarAndCallerSupport.isSupported()) {
             return CompletableFuture.failedFuture(new RefusedException(
                     RefusalReason.FAILED,
                     "a member may run an earlier version of dsfm that cannot deploy: upgrade or remove it first"));

@@ -108,7 +108,7 @@ final class NodeParts {
     final VersionChange versions;
     final JarProtocol jarPeers;
     final Deployment deployment;
-    final KeySupport deploySupport;
+    final KeySupport jarAndCallerSupport;
     final LeaderLease lease;
     final PeerParts peers;
     final PeerEvents peerEvents;
@@ -118,7 +118,6 @@ final class NodeParts {
     final InputPath inputPath;
     final Readiness readiness;
     final KeySupport keySupport;
-    final KeySupport callerSupport;
     final CallerPolicy callers;
     final StopNotices stopNotices = new StopNotices();
 
@@ -206,7 +205,6 @@ final class NodeParts {
                 () -> view.progress().timestampNanos());
         keySupport = keySupport(1, () -> view.progress().keys().isUsed());
         compactKeySupport = keySupport(2, () -> view.progress().keys().limits().isCompact());
-        callerSupport = keySupport(3, () -> view.progress().hasSeenCaller());
         LeaderInputs leaderInputs = new LeaderInputs(
                 settings(), () -> keyLimits(view.progress().keys()), view, clock::now, System::nanoTime);
         inputPath = new InputPath(
@@ -234,7 +232,8 @@ final class NodeParts {
         jarPeers = new JarProtocol(builds.stored(), surroundings.network(), peers.changes::othersAndNewcomer);
         JarKeeper keeper = new JarKeeper(builds, execution, store, archive, jarPeers, log.reader());
         deployment = new Deployment(config, keeper, snapshots, peers.catchUp::isCaughtUp);
-        deploySupport = keySupport(3, () -> builds.jars().lastIndex() > 0);
+        jarAndCallerSupport = keySupport(
+                3, () -> builds.jars().lastIndex() > 0 || view.progress().hasSeenCaller());
     }
 
     private ReleaseRules releaseRules(ReleaseLevel level) {
@@ -352,8 +351,7 @@ final class NodeParts {
             readiness.run();
             keySupport.remember();
             compactKeySupport.remember();
-            deploySupport.remember();
-            callerSupport.remember();
+            jarAndCallerSupport.remember();
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
                 stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
                 versions.run();
