@@ -1,5 +1,6 @@
 package io.dsfm.ratis.gateway;
 
+import io.dsfm.ratis.access.MethodGuard;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.proto.Query;

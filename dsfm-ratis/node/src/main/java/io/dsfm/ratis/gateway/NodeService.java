@@ -1,5 +1,6 @@
 package io.dsfm.ratis.gateway;
 
+import io.dsfm.ratis.access.CallerPolicy;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;

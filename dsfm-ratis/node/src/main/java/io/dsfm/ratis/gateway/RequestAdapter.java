@@ -1,6 +1,7 @@
 package io.dsfm.ratis.gateway;
 
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.access.CallerPolicy;
 import io.dsfm.ratis.proto.Answer;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.KeepAlive;
@@ -302,7 +303,7 @@ final class RequestAdapter {
         }
         gateway.metrics().queries.mark();
         byte[] bytes = query.getQuery().toByteArray();
-        String caller = CallerPolicy.callerOf(query.getVoucher(), sink);
+        String caller = CallerPolicy.callerOf(query.getVoucher(), sink.identity());
         if (query.hasTables()) {
             call(
                     id,

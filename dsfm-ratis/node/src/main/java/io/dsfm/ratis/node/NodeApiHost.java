@@ -2,6 +2,7 @@ package io.dsfm.ratis.node;
 
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.access.CallerPolicy;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
@@ -9,7 +10,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.core.RequestKey;
-import io.dsfm.ratis.gateway.CallerPolicy;
 import io.dsfm.ratis.gateway.Denials;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.access.CallerPolicy;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
@@ -9,7 +10,6 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.disk.DiskFault;
-import io.dsfm.ratis.gateway.CallerPolicy;
 import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.election.Leadership;

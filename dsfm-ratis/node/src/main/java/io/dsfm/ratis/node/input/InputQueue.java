@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.input;
 
+import io.dsfm.ratis.access.CallerPolicy;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.RequestKey;
-import io.dsfm.ratis.gateway.CallerPolicy;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.Requests;
 import io.dsfm.ratis.gateway.SubmitReader;
@@ -58,7 +58,7 @@ final class InputQueue {
         try {
             while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= PAYLOAD_BYTES_MAX) {
                 RequestKey key = request.hasKey() ? key(request, sink) : null;
-                String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink);
+                String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink.identity());
                 entryFor(InputBatchCodec.submitBytes(sender, key, caller, request.inputBytes()))
                         .add(request, sender, key, caller, sink);
                 payloadBytes += request.inputBytes();

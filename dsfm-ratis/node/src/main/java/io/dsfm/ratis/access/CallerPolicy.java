@@ -1,4 +1,4 @@
-package io.dsfm.ratis.gateway;
+package io.dsfm.ratis.access;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Permission;
@@ -91,7 +91,7 @@ public final class CallerPolicy {
     }
 
     /** Returns the caller of an authorized request, whose voucher may be empty. */
-    public static String callerOf(String voucher, OutcomeSink connection) {
-        return voucher.isEmpty() ? connection.identity() : voucher.substring(voucher.indexOf(' ') + 1);
+    public static String callerOf(String voucher, String ofConnection) {
+        return voucher.isEmpty() ? ofConnection : voucher.substring(voucher.indexOf(' ') + 1);
     }
 }

@@ -1,4 +1,4 @@
-package io.dsfm.ratis.gateway;
+package io.dsfm.ratis.access;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
