@@ -5,7 +5,6 @@ import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.api.grpc.GrpcServices;
 import io.dsfm.ratis.api.grpc.TokenInterceptor;
 import io.dsfm.ratis.api.method.MethodTable;
-import io.dsfm.ratis.api.method.Preload;
 import io.dsfm.ratis.api.token.TokenAuthenticator;
 import io.dsfm.ratis.api.transport.Listener;
 import io.dsfm.ratis.client.GroupClient;
@@ -60,7 +59,7 @@ final class GrpcApiPort implements ApiPort {
                 task -> loop.join().execute(task),
                 host.callers()::voucher);
         methods = new MethodTable(host, forwarder, metrics::onAnswered);
-        Preload.run(methods);
+        methods.preload();
         services = new GrpcServices(host, methods, admission, this::transport);
         metrics.gauge(NodeMetric.API_IN_FLIGHT, admission::calls);
         metrics.gauge(NodeMetric.API_SUBSCRIBERS, services::subscribers);

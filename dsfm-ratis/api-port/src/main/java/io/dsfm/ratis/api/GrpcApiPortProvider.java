@@ -19,9 +19,6 @@ import java.util.stream.Stream;
 /** Starts the API port for a node, which finds this class with {@link java.util.ServiceLoader}. */
 public final class GrpcApiPortProvider implements ApiPortProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public GrpcApiPortProvider() {}
-
     @Override
     public ApiPort start(ApiHost host) throws IOException, ConfigException {
         return new GrpcApiPort(host);

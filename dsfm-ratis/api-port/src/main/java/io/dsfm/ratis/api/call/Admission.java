@@ -39,11 +39,20 @@ public final class Admission {
         return bytes.get();
     }
 
-    /** Returns the refusal of a call for which {@link #tryAdmit} returned null. */
-    public Refusal tooManyCalls() {
-        return new Refusal(
-                Status.Code.RESOURCE_EXHAUSTED,
-                "too many calls in flight on this node, retry with backoff: api.max-calls=" + callsMax);
+    /** Admits a call with a request of this size, or refuses it. */
+    public Permit admit(int sizeBytes) throws Refusal {
+        Permit permit = tryAdmit();
+        if (permit == null) {
+            throw new Refusal(
+                    Status.Code.RESOURCE_EXHAUSTED,
+                    "too many calls in flight on this node, retry with backoff: api.max-calls=" + callsMax);
+        }
+        if (!permit.tryReserve(sizeBytes)) {
+            try (permit) {
+                throw permit.tooManyBytes(sizeBytes);
+            }
+        }
+        return permit;
     }
 
     /** One call's share of the budget. Thread-safe. */

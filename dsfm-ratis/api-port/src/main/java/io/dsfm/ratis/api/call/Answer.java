@@ -61,15 +61,10 @@ public record Answer(
         return code == Status.Code.OK;
     }
 
-    /** Whether the answer has a sequence. */
-    public boolean hasSequence() {
-        return sequence != NO_SEQUENCE;
-    }
-
     /** Passes the name and value of each response header or trailer that describes the answer. */
     public void forEachHeader(BiConsumer<String, String> header) {
         header.accept(Fate.HEADER, fate.text());
-        if (hasSequence()) {
+        if (sequence != NO_SEQUENCE) {
             header.accept(SEQUENCE_HEADER, Long.toString(sequence));
         }
         if (isTooLarge) {

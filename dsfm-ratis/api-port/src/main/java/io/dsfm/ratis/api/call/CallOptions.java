@@ -3,7 +3,6 @@ package io.dsfm.ratis.api.call;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.IdempotencyKeys;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -52,10 +51,8 @@ public record CallOptions(
     private static @Nullable String single(String name, Function<String, List<String>> headers) throws Refusal {
         List<String> values = headers.apply(name);
         if (values.size() > 1) {
-            throw new Refusal(
-                    Status.Code.INVALID_ARGUMENT,
-                    "repeated header: " + name + "=" + Refusal.quote(values.get(0)) + " and "
-                            + Refusal.quote(values.get(1)) + ", accepted: one value");
+            throw Refusal.invalid("repeated header: " + name + "=" + Refusal.quote(values.get(0)) + " and "
+                    + Refusal.quote(values.get(1)) + ", accepted: one value");
         }
         return values.isEmpty() ? null : values.get(0).strip();
     }
@@ -64,7 +61,7 @@ public record CallOptions(
     private static String key(String value) throws Refusal {
         String key = value.startsWith("\"") ? unquote(value) : value.indexOf(',') < 0 ? value : null;
         if (key == null || key.isBlank() || IdempotencyKeys.problem(key, "") != null) {
-            throw invalid(
+            throw Refusal.invalidHeader(
                     KEY_HEADER,
                     value,
                     "one key of 1 to " + IdempotencyKeys.KEY_CHARS_MAX
@@ -76,22 +73,15 @@ public record CallOptions(
     /** Decodes a string of RFC 8941, section 3.3.3. Returns null if it is malformed. */
     private static @Nullable String unquote(String value) {
         StringBuilder key = new StringBuilder();
-        boolean escaped = false;
         for (int i = 1; i < value.length(); i++) {
             char c = value.charAt(i);
-            if (escaped) {
-                if (c != '"' && c != '\\') {
-                    return null;
-                }
-                key.append(c);
-                escaped = false;
-            } else if (c == '"') {
+            if (c == '"') {
                 return i == value.length() - 1 ? key.toString() : null;
-            } else if (c == '\\') {
-                escaped = true;
-            } else {
-                key.append(c);
             }
+            if (c == '\\' && !value.startsWith("\"", i + 1) && !value.startsWith("\\", i + 1)) {
+                return null;
+            }
+            key.append(c == '\\' ? value.charAt(++i) : c);
         }
         return null;
     }
@@ -101,13 +91,7 @@ public record CallOptions(
             case "committed" -> Release.COMMITTED;
             case "covered" -> Release.COVERED;
             case "local" -> Release.LOCAL;
-            default -> throw invalid(RELEASE_HEADER, value, "committed, covered, local");
+            default -> throw Refusal.invalidHeader(RELEASE_HEADER, value, "committed, covered, local");
         };
-    }
-
-    private static Refusal invalid(String name, String value, String accepted) {
-        return new Refusal(
-                Status.Code.INVALID_ARGUMENT,
-                "invalid header: " + name + "=" + Refusal.quote(value) + ", accepted: " + accepted);
     }
 }

@@ -9,20 +9,39 @@ public final class Refusal extends Exception {
     private static final int QUOTED_CHARS_MAX = 80;
 
     private final transient Answer answer;
+    private final int httpStatus;
 
     /** Creates a refusal with the status that the caller gets. */
     public Refusal(Status.Code code, String message) {
-        this(Answer.notExecuted(code, message));
+        this(Answer.notExecuted(code, message), 0);
     }
 
-    private Refusal(Answer answer) {
+    private Refusal(Answer answer, int httpStatus) {
         super(answer.message(), null, false, false);
         this.answer = answer;
+        this.httpStatus = httpStatus;
     }
 
     /** Returns the refusal of a request that no retry can get past a size limit. */
     public static Refusal tooLarge(String message) {
-        return new Refusal(Answer.tooLarge(message));
+        return new Refusal(Answer.tooLarge(message), 0);
+    }
+
+    public static Refusal invalid(String message) {
+        return new Refusal(Status.Code.INVALID_ARGUMENT, message);
+    }
+
+    public static Refusal invalidHeader(String name, String value, String accepted) {
+        return invalid("invalid header: " + name + "=" + quote(value) + ", accepted: " + accepted);
+    }
+
+    public Refusal withHttpStatus(int status) {
+        return new Refusal(answer, status);
+    }
+
+    /** Returns an HTTP status that is more specific than the code's, or 0. */
+    public int httpStatus() {
+        return httpStatus;
     }
 
     /** Returns the answer for the caller. */

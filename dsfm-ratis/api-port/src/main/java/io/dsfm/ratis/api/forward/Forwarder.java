@@ -78,7 +78,7 @@ public final class Forwarder implements AutoCloseable {
         SubmitOptions submit =
                 new SubmitOptions(options.release(), timeout, options.key(), caller, vouchers.apply(options.caller()));
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        new Submit(input, submit, System.nanoTime() + timeout.toNanos(), decoder, answer).send(submit, true);
+        send(input, submit, decoder, answer, true);
         return answer;
     }
 
@@ -127,55 +127,38 @@ public final class Forwarder implements AutoCloseable {
         }
     }
 
-    /** One submitted call. */
-    private final class Submit {
-
-        private final byte[] input;
-        private final SubmitOptions options;
-        private final long deadlineNanos;
-        private final Function<Result, Answer> decoder;
-        private final CompletableFuture<Answer> answer;
-
-        Submit(
-                byte[] input,
-                SubmitOptions options,
-                long deadlineNanos,
-                Function<Result, Answer> decoder,
-                CompletableFuture<Answer> answer) {
-            this.input = input;
-            this.options = options;
-            this.deadlineNanos = deadlineNanos;
-            this.decoder = decoder;
-            this.answer = answer;
+    private void send(
+            byte[] input,
+            SubmitOptions options,
+            Function<Result, Answer> decoder,
+            CompletableFuture<Answer> answer,
+            boolean isFirst) {
+        long deadlineNanos = System.nanoTime() + options.deadline().toNanos();
+        GroupClient current = client();
+        if (current == null) {
+            answer.complete(shuttingDown());
+            return;
         }
-
-        void send(SubmitOptions attempt, boolean isFirst) {
-            GroupClient current = client();
-            if (current == null) {
-                answer.complete(shuttingDown());
+        CompletableFuture<Result> sent = current.trySubmit(input, options);
+        if (sent == null) {
+            answer.complete(Answer.notExecuted(
+                    Code.RESOURCE_EXHAUSTED,
+                    "too many calls from this node are waiting for the leader, retry with backoff"));
+            return;
+        }
+        sent.whenComplete((result, failure) -> {
+            if (failure == null) {
+                answer.complete(decode(decoder, result, result.sequence()));
                 return;
             }
-            CompletableFuture<Result> sent = current.trySubmit(input, attempt);
-            if (sent == null) {
-                answer.complete(Answer.notExecuted(
-                        Code.RESOURCE_EXHAUSTED,
-                        "too many calls from this node are waiting for the leader, retry with backoff"));
-                return;
+            replaceIfBroken(current, failure);
+            long leftNanos = deadlineNanos - System.nanoTime();
+            if (isFirst && failure instanceof SessionLostException lost && !lost.mayBeExecuted()) {
+                send(input, options.withDeadline(Duration.ofNanos(leftNanos)), decoder, answer, false);
+            } else {
+                answer.complete(Failures.ofSubmit(failure, leftNanos <= 0));
             }
-            sent.whenComplete((result, failure) -> {
-                if (failure == null) {
-                    answer.complete(decode(decoder, result, result.sequence()));
-                    return;
-                }
-                replaceIfBroken(current, failure);
-                long leftNanos = deadlineNanos - System.nanoTime();
-                if (isFirst && failure instanceof SessionLostException lost && !lost.mayBeExecuted()) {
-                    send(options.withDeadline(Duration.ofNanos(leftNanos)), false);
-                } else {
-                    answer.complete(Failures.ofSubmit(failure, leftNanos <= 0));
-                }
-            });
-        }
+        });
     }
 
     private static <T> Answer decode(Function<T, Answer> decoder, T output, long sequence) {

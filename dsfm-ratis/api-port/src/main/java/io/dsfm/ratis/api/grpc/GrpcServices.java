@@ -1,5 +1,6 @@
 package io.dsfm.ratis.api.grpc;
 
+import com.google.protobuf.Descriptors;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.method.Checks;
@@ -8,31 +9,34 @@ import io.dsfm.ratis.api.v1.SubscribeRequest;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.wire.Transport;
+import io.grpc.HandlerRegistry;
+import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.ServiceDescriptor;
+import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the port serves over gRPC.
+ * Everything that the port serves over gRPC. Methods are looked up for each call, so they follow an activation.
  *
  * <p>Threading: the port's one event loop, except for {@link #addTo} and {@link #subscribers}.
  */
-public final class GrpcServices {
+public final class GrpcServices extends HandlerRegistry {
 
     private static final int SUBSCRIBERS_MAX = 256;
     private static final int REFLECTIONS_MAX = 256;
 
     private final ApiHost host;
     private final MethodTable methods;
-    private final Admission admission;
+    private final UnaryHandler unary;
+    private final UnaryHandler healthCheck;
     private final Supplier<Transport> transport;
     private final OpenStreams subscribers = new OpenStreams("subscribers", SUBSCRIBERS_MAX);
     private final OpenStreams reflections = new OpenStreams("reflection calls", REFLECTIONS_MAX);
@@ -42,7 +46,9 @@ public final class GrpcServices {
     public GrpcServices(ApiHost host, MethodTable methods, Admission admission, Supplier<Transport> transport) {
         this.host = host;
         this.methods = methods;
-        this.admission = admission;
+        this.unary = new UnaryHandler(methods, admission);
+        // Health checks never wait, and bypass the limit so that overload does not make a probe remove the node.
+        this.healthCheck = new UnaryHandler(methods, new Admission(Integer.MAX_VALUE, Integer.MAX_VALUE));
         this.transport = transport;
         // A client that balances by health keeps one watch on each connection.
         this.watches = new OpenStreams("health watches", 2 * host.api().maxConnections());
@@ -50,21 +56,38 @@ public final class GrpcServices {
 
     /** Registers the services with a server. */
     public void addTo(ServerBuilder<?> server) {
-        // Health checks never wait, and bypass the limit so that overload does not make a probe remove the node.
-        UnaryHandler check = new UnaryHandler(methods, new Admission(Integer.MAX_VALUE, Integer.MAX_VALUE));
-        ServerCallHandler<byte[], byte[]> watch =
-                watches.handler((call, request) -> new HealthWatch(call, request, methods.health()));
-        Map<String, ServerMethodDefinition<byte[], byte[]>> special = Stream.of(
-                        Registry.define("grpc.health.v1.Health/Check", MethodType.UNARY, check),
-                        Registry.define("grpc.health.v1.Health/Watch", MethodType.SERVER_STREAMING, watch),
-                        Registry.define(
-                                "dsfm.v1.Group/Subscribe",
-                                MethodType.SERVER_STREAMING,
-                                subscribers.handler(this::subscribe)))
-                .collect(Collectors.toMap(
-                        method -> method.getMethodDescriptor().getFullMethodName(), Function.identity()));
         server.addServices(Reflection.services(reflections));
-        server.fallbackHandlerRegistry(new Registry(methods, new UnaryHandler(methods, admission), special));
+        server.fallbackHandlerRegistry(this);
+    }
+
+    @Override
+    public ServerMethodDefinition<byte[], byte[]> lookupMethod(String fullName, @Nullable String authority) {
+        ServerCallHandler<byte[], byte[]> handler = switch (fullName) {
+            case "grpc.health.v1.Health/Check" -> healthCheck;
+            case "grpc.health.v1.Health/Watch" ->
+                watches.handler((call, request) -> new HealthWatch(call, request, methods.health()));
+            case "dsfm.v1.Group/Subscribe" -> subscribers.handler(this::subscribe);
+            default -> unary;
+        };
+        MethodDescriptor<byte[], byte[]> method = MethodDescriptor.newBuilder(Bytes.MARSHALLER, Bytes.MARSHALLER)
+                .setFullMethodName(fullName)
+                .setType(handler instanceof UnaryHandler ? MethodType.UNARY : MethodType.SERVER_STREAMING)
+                .build();
+        return ServerMethodDefinition.create(method, handler);
+    }
+
+    /** Only reflection calls this, and it reads the methods from the service's file. */
+    @Override
+    public List<ServerServiceDefinition> getServices() {
+        return methods.services().stream().map(GrpcServices::describe).toList();
+    }
+
+    private static ServerServiceDefinition describe(Descriptors.ServiceDescriptor service) {
+        ProtoFileDescriptorSupplier file = service::getFile;
+        return ServerServiceDefinition.builder(ServiceDescriptor.newBuilder(service.getFullName())
+                        .setSchemaDescriptor(file)
+                        .build())
+                .build();
     }
 
     /** Returns the number of open result streams. */

@@ -3,7 +3,6 @@ package io.dsfm.ratis.api.grpc;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.method.Checks;
 import io.dsfm.ratis.api.method.Health;
-import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -15,48 +14,38 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the port's event loop.
  */
-final class HealthWatch implements OpenStreams.Stream {
+final class HealthWatch extends EndableCall<byte[], byte[]> {
 
     /** Bounds what an open call retains. No service has a longer name. */
     private static final int NAME_CHARS_MAX = 1_024;
 
-    private final ServerCall<byte[], byte[]> call;
     private final Health health;
     private final String service;
     private @Nullable ServingStatus sent;
-    private boolean isEnded;
 
     HealthWatch(ServerCall<byte[], byte[]> call, byte[] request, Health health) throws Refusal {
+        super(call);
         String name =
                 Checks.parse(HealthCheckRequest.getDefaultInstance(), request).getService();
-        this.call = call;
         this.health = health;
         this.service = name.substring(0, Math.min(name.length(), NAME_CHARS_MAX));
     }
 
     @Override
     public void pump() {
-        if (isEnded || !call.isReady()) {
+        if (!isReady()) {
             return;
         }
         ServingStatus status = health.status(service);
         if (status != sent) {
             sent = status;
-            call.sendMessage(Health.response(status));
+            sendMessage(Health.response(status));
         }
     }
 
     @Override
     public void end(Status status) {
         pump();
-        if (!isEnded) {
-            isEnded = true;
-            call.close(status, new Metadata());
-        }
-    }
-
-    @Override
-    public void onClosed() {
-        isEnded = true;
+        super.end(status);
     }
 }

@@ -14,7 +14,6 @@ import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.wire.Envelope;
-import io.grpc.Status.Code;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Locale;
@@ -46,10 +45,8 @@ record Selection(
     static Selection of(SubscribeRequest request, @Nullable Schema schema) throws Refusal {
         int events = request.getEventTypesCount() + request.getEventNamesCount();
         if (Math.max(events, request.getClientIdsCount()) > ResultFilter.NAMES_MAX) {
-            throw new Refusal(
-                    Code.INVALID_ARGUMENT,
-                    "filter too large: clients=" + request.getClientIdsCount() + ", events=" + events
-                            + ", accepted: up to " + ResultFilter.NAMES_MAX + " of each");
+            throw Refusal.invalid("filter too large: clients=" + request.getClientIdsCount() + ", events=" + events
+                    + ", accepted: up to " + ResultFilter.NAMES_MAX + " of each");
         }
         for (int type : request.getEventTypesList()) {
             if (type < 0 || type > TYPE_MAX) {
@@ -100,7 +97,7 @@ record Selection(
     }
 
     private static Refusal invalid(String field, String value, String accepted) {
-        return new Refusal(Code.INVALID_ARGUMENT, "invalid field: " + field + "=" + value + ", accepted: " + accepted);
+        return Refusal.invalid("invalid field: " + field + "=" + value + ", accepted: " + accepted);
     }
 
     /** Returns the filter for the node. It may pass too much, because two names can have the same type. */

@@ -16,7 +16,6 @@ import io.grpc.Deadline;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
-import io.grpc.Status.Code;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +66,7 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
                 request = null;
                 try {
                     if (received == null || messages > 1) {
-                        throw new Refusal(Code.INVALID_ARGUMENT, "a unary call needs exactly one request message");
+                        throw Refusal.invalid("a unary call needs exactly one request message");
                     }
                     run(call, headers, received, startNanos);
                 } catch (Refusal refusal) {
@@ -86,15 +85,7 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
         }
         Deadline deadline = Context.current().getDeadline();
         CallOptions options = CallOptions.parse(caller(call), header -> values(headers, header), timeout(deadline));
-        Admission.Permit permit = admission.tryAdmit();
-        if (permit == null) {
-            throw admission.tooManyCalls();
-        }
-        if (!permit.tryReserve(request.length)) {
-            try (permit) {
-                throw permit.tooManyBytes(request.length);
-            }
-        }
+        Admission.Permit permit = admission.admit(request.length);
         CompletableFuture<Answer> attempt = method == null
                 ? CompletableFuture.completedFuture(methods.unknown(name).answer())
                 : method.call(request, options);

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.api.http;
 
 import io.dsfm.ratis.api.call.Refusal;
-import io.grpc.Status;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +28,7 @@ public record RequestSize(int bytesMax) {
             require(plain.length);
             return plain;
         } catch (IOException | StackOverflowError e) { // JDK 17 recurses once for each empty gzip member
-            throw new Refusal(Status.Code.INVALID_ARGUMENT, "the request is declared as gzip, but is not valid gzip");
+            throw Refusal.invalid("the request is declared as gzip, but is not valid gzip");
         }
     }
 }

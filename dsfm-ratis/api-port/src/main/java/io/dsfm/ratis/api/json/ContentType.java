@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.api.call.Refusal;
-import io.grpc.Status;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -32,8 +31,7 @@ record ContentType(boolean isJson, Charset charset) {
             return new ContentType(false, UTF_8);
         }
         if (!type.equals(JSON)) {
-            throw new Refusal(
-                    Status.Code.INVALID_ARGUMENT,
+            throw unsupported(
                     (header == null ? "missing Content-Type" : "unsupported Content-Type: " + Refusal.quote(header))
                             + ", accepted: " + JSON + ", " + PROTO + ", or application/grpc over HTTP/2"
                             + "; with curl, add -H 'Content-Type: " + JSON + "'");
@@ -50,10 +48,13 @@ record ContentType(boolean isJson, Charset charset) {
         try {
             return Charset.forName(name.replace("\"", ""));
         } catch (IllegalArgumentException e) {
-            throw new Refusal(
-                    Status.Code.INVALID_ARGUMENT,
+            throw unsupported(
                     "unsupported charset in Content-Type: " + Refusal.quote(name) + ", accepted: utf-8, utf-16");
         }
+    }
+
+    private static Refusal unsupported(String message) {
+        return Refusal.invalid(message).withHttpStatus(Responses.UNSUPPORTED_MEDIA_TYPE);
     }
 
     /** Decodes a JSON body, without its byte order mark. Malformed text is refused, never replaced. */
@@ -64,10 +65,8 @@ record ContentType(boolean isJson, Charset charset) {
             String text = actual.newDecoder().decode(bytes).toString();
             return text.startsWith("\ufeff") ? text.substring(1) : text;
         } catch (CharacterCodingException e) {
-            throw new Refusal(
-                    Status.Code.INVALID_ARGUMENT,
-                    "the body is not valid " + actual + " at byte " + bytes.position()
-                            + ", accepted: UTF-8, UTF-16, or the charset that Content-Type names");
+            throw Refusal.invalid("the body is not valid " + actual + " at byte " + bytes.position()
+                    + ", accepted: UTF-8, UTF-16, or the charset that Content-Type names");
         }
     }
 

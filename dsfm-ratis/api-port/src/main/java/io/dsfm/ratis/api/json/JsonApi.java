@@ -42,91 +42,57 @@ public record JsonApi(
 
     private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,10}");
 
-    /** A request that was refused because of its head. It has been counted in the metrics. */
-    public static final class Refused extends Exception {
-
-        private static final long serialVersionUID = 1;
-
-        private final transient Response response;
-
-        private Refused(Response response) {
-            super(null, null, false, false);
-            this.response = response;
-        }
-
-        /** Returns the response to send. */
-        public Response response() {
-            return response;
-        }
-    }
-
     /** Starts a call whose head has arrived. */
-    public JsonCall begin(RequestHead head, Caller caller) throws Refused {
-        try {
-            head.requireNoWebPage();
-            String name = methodName(head);
-            CompletableFuture<Verdict> verdict = tokens == null
-                    ? null
-                    : tokens.authenticate(name, caller, head.headers().apply(Authenticator.HEADER));
-            if (verdict != null && verdict.isDone() && verdict.join().refusal() != null) {
-                throw verdict.join().refusal();
-            }
-            UnaryMethod method = methods.find(name);
-            if (method == null && head.headers().apply(CallOptions.KEY_HEADER).isEmpty()) {
-                Refusal unknown = methods.unknown(name);
-                throw new Refused(refuse(unknown, Responses.statusOfCall(unknown.answer())));
-            }
-            ContentType type = contentType(head);
-            requireVersion(head.header("connect-protocol-version"));
-            boolean isGzip = isGzip(head.header("content-encoding"));
-            CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")));
-            JsonCall call = new JsonCall(this, name, method, type, isGzip, options, verdict);
-            call.size().require(head.contentLength());
-            return call;
-        } catch (Refusal e) {
-            throw new Refused(refuse(e));
+    public JsonCall begin(RequestHead head, Caller caller) throws Refusal {
+        head.requireNoWebPage();
+        String name = methodName(head);
+        CompletableFuture<Verdict> verdict = tokens == null
+                ? null
+                : tokens.authenticate(name, caller, head.headers().apply(Authenticator.HEADER));
+        if (verdict != null && verdict.isDone() && verdict.join().refusal() != null) {
+            throw verdict.join().refusal();
         }
+        UnaryMethod method = methods.find(name);
+        if (method == null && head.headers().apply(CallOptions.KEY_HEADER).isEmpty()) {
+            Refusal unknown = methods.unknown(name);
+            throw unknown.withHttpStatus(Responses.statusOfCall(unknown.answer()));
+        }
+        ContentType type = ContentType.parse(head.header("content-type"));
+        requireVersion(head.header("connect-protocol-version"));
+        boolean isGzip = isGzip(head.header("content-encoding"));
+        CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")));
+        JsonCall call = new JsonCall(this, name, method, type, isGzip, options, verdict);
+        call.size().require(head.contentLength());
+        return call;
     }
 
     /** Counts a request that is refused, and returns its response. */
     public Response refuse(Refusal refusal) {
-        return refuse(refusal, Responses.status(refusal.answer()));
-    }
-
-    /** Like {@link #refuse(Refusal)}, with a more specific HTTP status. */
-    public Response refuse(Refusal refusal, int status) {
         Answer answer = refusal.answer();
         methods.onAnswered(answer, 0);
-        return Responses.error(answer, status);
+        return Responses.error(answer, refusal.httpStatus() == 0 ? Responses.status(answer) : refusal.httpStatus());
     }
 
-    private String methodName(RequestHead head) throws Refusal, Refused {
+    private String methodName(RequestHead head) throws Refusal {
         if (!head.method().equals("POST")) {
             Refusal refusal = new Refusal(
                     Status.Code.UNIMPLEMENTED,
                     "unsupported HTTP method: " + Refusal.quote(head.method()) + ", accepted: POST with Content-Type: "
                             + ContentType.JSON + " to /" + String.join(", /", methods.names()));
-            throw new Refused(refuse(refusal, Responses.METHOD_NOT_ALLOWED));
+            throw refusal.withHttpStatus(Responses.METHOD_NOT_ALLOWED);
         }
         String target = head.target();
         if (target.indexOf('?') >= 0) { // ignoring it would run the call without the fields that the caller meant
-            throw invalid("unexpected query string: " + Refusal.quote(target) + "; send the fields in the body");
+            throw Refusal.invalid(
+                    "unexpected query string: " + Refusal.quote(target) + "; send the fields in the body");
         }
         int scheme = target.startsWith("/") ? -1 : target.indexOf("://"); // a request to a proxy has the whole URL
         return target.substring(target.indexOf('/', scheme < 0 ? 0 : scheme + "://".length()) + 1);
     }
 
-    private ContentType contentType(RequestHead head) throws Refused {
-        try {
-            return ContentType.parse(head.header("content-type"));
-        } catch (Refusal e) {
-            throw new Refused(refuse(e, Responses.UNSUPPORTED_MEDIA_TYPE));
-        }
-    }
-
     private static void requireVersion(@Nullable String version) throws Refusal {
         if (version != null && !version.equals("1")) {
-            throw invalid("invalid header: connect-protocol-version=" + Refusal.quote(version) + ", accepted: 1");
+            throw Refusal.invalidHeader("connect-protocol-version", version, "1");
         }
     }
 
@@ -147,13 +113,8 @@ public record JsonApi(
             return null;
         }
         if (!TIMEOUT.matcher(millis).matches()) {
-            throw invalid("invalid header: connect-timeout-ms=" + Refusal.quote(millis)
-                    + ", accepted: milliseconds, as up to 10 digits");
+            throw Refusal.invalidHeader("connect-timeout-ms", millis, "milliseconds, as up to 10 digits");
         }
         return Duration.ofMillis(Long.parseLong(millis));
-    }
-
-    private static Refusal invalid(String message) {
-        return new Refusal(Status.Code.INVALID_ARGUMENT, message);
     }
 }

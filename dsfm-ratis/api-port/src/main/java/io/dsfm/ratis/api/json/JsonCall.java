@@ -94,15 +94,11 @@ public final class JsonCall {
     public void run(byte[] body, Executor eventLoop, Consumer<Response> respond) {
         // A health check is answered immediately. Under overload it must still be, or a probe would remove the node.
         boolean isProbe = name.startsWith("grpc.health.v1.Health/") && isInline(body);
-        Admission.Permit permit = (isProbe ? new Admission(1, Integer.MAX_VALUE) : api.admission()).tryAdmit();
-        if (permit == null) {
-            respond.accept(api.refuse(api.admission().tooManyCalls()));
-        } else if (!permit.tryReserve(body.length)) {
-            Refusal refusal = permit.tooManyBytes(body.length);
-            permit.close();
-            respond.accept(api.refuse(refusal));
-        } else {
-            new Admitted(permit, eventLoop, respond).authenticate(body);
+        Admission admission = isProbe ? new Admission(1, Integer.MAX_VALUE) : api.admission();
+        try {
+            new Admitted(admission.admit(body.length), eventLoop, respond).authenticate(body);
+        } catch (Refusal e) {
+            respond.accept(api.refuse(e));
         }
     }
 
@@ -216,7 +212,7 @@ public final class JsonCall {
             return target.json()
                     .parse(target.descriptor().getInputType(), type.text(plain), size().bytesMax() / BYTES_PER_VALUE);
         } catch (IllegalArgumentException e) {
-            throw new Refusal(Status.Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            throw Refusal.invalid(String.valueOf(e.getMessage()));
         }
     }
 

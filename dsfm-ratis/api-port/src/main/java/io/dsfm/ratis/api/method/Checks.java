@@ -47,7 +47,7 @@ public final class Checks {
         try {
             return Canonical.request(prototype, request);
         } catch (Rejection e) {
-            throw new Refusal(Code.INVALID_ARGUMENT, String.valueOf(e.getMessage()));
+            throw Refusal.invalid(String.valueOf(e.getMessage()));
         }
     }
 
@@ -57,8 +57,7 @@ public final class Checks {
         try {
             return (M) prototype.getParserForType().parseFrom(canonical(prototype, request));
         } catch (InvalidProtocolBufferException e) {
-            throw new Refusal(
-                    Code.INVALID_ARGUMENT,
+            throw Refusal.invalid(
                     "malformed " + prototype.getDescriptorForType().getFullName() + ": " + e.getMessage());
         }
     }

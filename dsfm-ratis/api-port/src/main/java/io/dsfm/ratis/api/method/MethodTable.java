@@ -2,8 +2,11 @@ package io.dsfm.ratis.api.method;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Fate;
@@ -14,6 +17,7 @@ import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonMessages;
+import io.dsfm.service.wire.Canonical;
 import io.grpc.Status.Code;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -83,6 +87,25 @@ public final class MethodTable implements Methods {
         return schema == null
                 ? List.of(GroupMethods.SERVICE, Health.SERVICE)
                 : List.of(schema.service(), GroupMethods.SERVICE, Health.SERVICE);
+    }
+
+    /**
+     * Converts an empty request and response of every method, and sends nothing to the group. Loading the schema and the
+     * converters would otherwise block the event loop during the first call.
+     */
+    public void preload() {
+        for (ServiceDescriptor service : services()) {
+            JsonMessages json = new JsonMessages(service.getFile());
+            for (MethodDescriptor method : service.getMethods()) {
+                try {
+                    Descriptor input = method.getInputType();
+                    Canonical.request(DynamicMessage.getDefaultInstance(input), json.parse(input, "{}", 1));
+                    json.format(method.getOutputType(), new byte[0]);
+                } catch (InvalidProtocolBufferException | RuntimeException e) { // such as for a required field
+                    LOG.debug("cannot preload a method: method={}, {}", method.getFullName(), e.toString());
+                }
+            }
+        }
     }
 
     @Override

@@ -65,10 +65,7 @@ final class GrpcRequests {
         }
         Matcher parts = TIMEOUT.matcher(timeout);
         if (!parts.matches()) {
-            throw new Refusal(
-                    Status.Code.INVALID_ARGUMENT,
-                    "invalid header: grpc-timeout=" + Refusal.quote(timeout)
-                            + ", accepted: a value such as 500m or 5S");
+            throw Refusal.invalidHeader(TIMEOUT_HEADER, timeout, "a value such as 500m or 5S");
         }
         TimeUnit unit = switch (parts.group(2)) {
             case "n" -> TimeUnit.NANOSECONDS;

@@ -8,7 +8,6 @@ import io.dsfm.ratis.api.http.Response;
 import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.api.json.JsonCall;
 import io.dsfm.ratis.tls.Caller;
-import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -197,19 +196,22 @@ final class Http1Handler extends ChannelDuplexHandler {
                     onHead();
                 }
             } catch (Refusal e) {
-                refuse(json.refuse(e));
-            } catch (JsonApi.Refused e) {
+                refuse(e);
+            }
+        }
+
+        private void onHead() throws Refusal {
+            connection.requireSlot();
+            try {
+                call = json.begin(head, caller);
+            } catch (Refusal e) {
                 boolean isSkippable = head.contentLength() <= SKIPPED_BYTES_MAX
                         && !HttpUtil.isTransferEncodingChunked(request)
                         && !HttpUtil.is100ContinueExpected(request);
                 isLast |= !isSkippable;
-                respond(e.response());
+                respond(json.refuse(e));
+                return;
             }
-        }
-
-        private void onHead() throws Refusal, JsonApi.Refused {
-            connection.requireSlot();
-            call = json.begin(head, caller);
             if (HttpUtil.is100ContinueExpected(request)) {
                 context.writeAndFlush(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
             }
@@ -241,17 +243,15 @@ final class Http1Handler extends ChannelDuplexHandler {
                 Refusal refusal = Refusal.tooLarge(
                         "the URL or the headers are too large, accepted: a URL of 4 KiB and headers of "
                                 + (Limits.HEADER_BYTES >> 10) + " KiB");
-                refuse(json.refuse(refusal, HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE.code()));
+                throw refusal.withHttpStatus(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE.code());
             } else {
-                throw new Refusal(
-                        Status.Code.INVALID_ARGUMENT,
-                        "malformed HTTP request: " + Refusal.quote(String.valueOf(cause.getMessage())));
+                throw Refusal.invalid("malformed HTTP request: " + Refusal.quote(String.valueOf(cause.getMessage())));
             }
         }
 
         void onTruncated() {
             if (!isAnswered) {
-                refuse(json.refuse(new Refusal(Status.Code.INVALID_ARGUMENT, "the request ended before its body did")));
+                refuse(Refusal.invalid("the request ended before its body did"));
             } else if (isWritten) {
                 context.close();
             } else {
@@ -266,14 +266,14 @@ final class Http1Handler extends ChannelDuplexHandler {
                     throw IncomingBody.tooSlow(connection.limits().request());
                 }
             } catch (Refusal e) {
-                refuse(json.refuse(e));
+                refuse(e);
             }
         }
 
         /** Answers without reading the rest of the request, so the connection cannot be used again. */
-        private void refuse(Response response) {
+        private void refuse(Refusal refusal) {
             isLast = true;
-            respond(response);
+            respond(json.refuse(refusal));
         }
 
         private void respond(Response response) {

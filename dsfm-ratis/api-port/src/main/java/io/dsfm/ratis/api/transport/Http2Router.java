@@ -13,6 +13,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
@@ -73,34 +74,23 @@ final class Http2Router extends Http2FrameListenerDecorator {
 
     private int lastId;
 
-    private Http2Router(
-            ChannelHandlerContext context,
-            Http2ConnectionHandler http2,
-            Connection connection,
-            JsonApi json,
-            Caller caller) {
+    Http2Router(ChannelPipeline pipeline, Http2ConnectionHandler http2, JsonApi json, Caller caller) {
         super(http2.decoder().frameListener());
-        this.context = context;
+        this.context = pipeline.context(http2);
         this.http2 = http2;
-        this.connection = connection;
+        this.connection = pipeline.get(Connection.class);
         this.limits = connection.limits();
         this.json = json;
         this.caller = caller;
     }
 
-    /** Takes over the frames of grpc-java's handler, whose context is given. */
-    static void install(
-            ChannelHandlerContext context,
-            Http2ConnectionHandler http2,
-            Connection connection,
-            JsonApi json,
-            Caller caller) {
-        Http2Router router = new Http2Router(context, http2, connection, json, caller);
-        http2.decoder().frameListener(router);
+    /** Takes over the frames of grpc-java's handler. */
+    void install() {
+        http2.decoder().frameListener(this);
         http2.connection().addListener(new Http2ConnectionAdapter() {
             @Override
             public void onStreamClosed(Http2Stream stream) {
-                router.forget(stream.id());
+                forget(stream.id());
             }
         });
         context.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
@@ -113,7 +103,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
                 from.write(command, written);
             }
         });
-        connection.onHttp2(router::onTick);
+        connection.onHttp2(this::onTick);
     }
 
     /** The decoder calls only this overload. */
@@ -148,7 +138,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
         }
         try {
             stream.onData(data, isEnd);
-            return stream.isForGrpc() ? padding : sizeBytes + padding; // grpc-java returns the bytes that it reads
+            return stream instanceof ForGrpc ? padding : sizeBytes + padding; // grpc-java returns what it reads
         } catch (Refusal e) {
             stream.refuse(e);
             return sizeBytes + padding;
@@ -240,10 +230,6 @@ final class Http2Router extends Http2FrameListenerDecorator {
 
         abstract void refuse(Refusal refusal);
 
-        boolean isForGrpc() {
-            return false;
-        }
-
         void checkTime(long ageNanos) throws Refusal {
             if (ageNanos >= limits.request().toNanos()) {
                 throw IncomingBody.tooSlow(limits.request());
@@ -273,8 +259,22 @@ final class Http2Router extends Http2FrameListenerDecorator {
                 http2.resetStream(context, id, error.code(), context.newPromise());
             }
         }
+    }
 
-        final void refuseGrpc(Refusal refusal) {
+    /** A stream that grpc-java will answer. */
+    private abstract class ForGrpc extends Incoming {
+
+        final RequestHead head;
+        final Http2Headers headers;
+
+        ForGrpc(int id, RequestHead head, Http2Headers headers) {
+            super(id);
+            this.head = head;
+            this.headers = headers;
+        }
+
+        @Override
+        void refuse(Refusal refusal) {
             json.methods().onAnswered(refusal.answer(), System.nanoTime() - startNanos);
             ChannelFuture written = http2.encoder()
                     .writeHeaders(context, id, GrpcRequests.trailers(refusal), 0, true, context.newPromise());
@@ -282,22 +282,18 @@ final class Http2Router extends Http2FrameListenerDecorator {
             discardRest(written);
         }
 
-        final void replay(Http2Headers headers) throws Http2Exception {
+        final void replayHeaders() throws Http2Exception {
             listener.onHeadersRead(context, id, headers, 0, Http2CodecUtil.DEFAULT_PRIORITY_WEIGHT, false, 0, false);
         }
     }
 
-    private final class GrpcStream extends Incoming {
+    private final class GrpcStream extends ForGrpc {
 
-        private final RequestHead head;
-        private final Http2Headers headers;
         private boolean isGzip;
         private long timeoutNanos;
 
         GrpcStream(int id, RequestHead head, Http2Headers headers) {
-            super(id);
-            this.head = head;
-            this.headers = headers;
+            super(id, head, headers);
         }
 
         @Override
@@ -321,13 +317,8 @@ final class Http2Router extends Http2FrameListenerDecorator {
             if (left != null) { // grpc-java starts its clock now
                 headers.set(AsciiString.of(GrpcRequests.TIMEOUT_HEADER), AsciiString.of(left));
             }
-            replay(headers);
+            replayHeaders();
             listener.onDataRead(context, id, Unpooled.wrappedBuffer(request), 0, true);
-        }
-
-        @Override
-        boolean isForGrpc() {
-            return true;
         }
 
         @Override
@@ -341,31 +332,22 @@ final class Http2Router extends Http2FrameListenerDecorator {
                 throw new Refusal(Status.Code.DEADLINE_EXCEEDED, "the deadline passed before the call was forwarded");
             }
         }
-
-        @Override
-        void refuse(Refusal refusal) {
-            refuseGrpc(refusal);
-        }
     }
 
-    private final class ReflectionStream extends Incoming {
+    private final class ReflectionStream extends ForGrpc {
 
-        private final RequestHead head;
-        private final Http2Headers headers;
         private boolean isStarted;
         private int sizeBytes;
 
         ReflectionStream(int id, RequestHead head, Http2Headers headers) {
-            super(id);
-            this.head = head;
-            this.headers = headers;
+            super(id, head, headers);
         }
 
         @Override
         void onHead() throws Refusal, Http2Exception {
             head.requireNoWebPage();
             isStarted = true;
-            replay(headers);
+            replayHeaders();
         }
 
         @Override
@@ -380,11 +362,6 @@ final class Http2Router extends Http2FrameListenerDecorator {
         }
 
         @Override
-        boolean isForGrpc() {
-            return true;
-        }
-
-        @Override
         void checkTime(long ageNanos) throws Refusal {
             if (ageNanos >= limits.idle().toNanos()) {
                 throw IncomingBody.tooSlow(limits.idle());
@@ -395,7 +372,7 @@ final class Http2Router extends Http2FrameListenerDecorator {
         @Override
         void refuse(Refusal refusal) {
             if (!isStarted) {
-                refuseGrpc(refusal);
+                super.refuse(refusal);
                 return;
             }
             try {
@@ -419,15 +396,11 @@ final class Http2Router extends Http2FrameListenerDecorator {
         }
 
         @Override
-        void onHead() {
-            try {
-                call = json.begin(head, caller);
-                if ("100-continue".equalsIgnoreCase(head.header("expect"))) {
-                    Http2Headers proceed = new DefaultHttp2Headers().status("100");
-                    http2.encoder().writeHeaders(context, id, proceed, 0, false, context.newPromise());
-                }
-            } catch (JsonApi.Refused e) {
-                discardRest(respond(e.response()));
+        void onHead() throws Refusal {
+            call = json.begin(head, caller);
+            if ("100-continue".equalsIgnoreCase(head.header("expect"))) {
+                Http2Headers proceed = new DefaultHttp2Headers().status("100");
+                http2.encoder().writeHeaders(context, id, proceed, 0, false, context.newPromise());
             }
         }
 

@@ -68,13 +68,6 @@ public final class Listener implements AutoCloseable {
     private final ExecutorService worker;
     private final Server server;
 
-    private Listener(Connections connections, EventLoopGroup eventLoops, ExecutorService worker, Server server) {
-        this.connections = connections;
-        this.eventLoops = eventLoops;
-        this.worker = worker;
-        this.server = server;
-    }
-
     /**
      * Starts listening.
      *
@@ -91,7 +84,7 @@ public final class Listener implements AutoCloseable {
             Consumer<ServerBuilder<?>> services)
             throws IOException {
         HostPort address = host.api().address();
-        return start(
+        return new Listener(
                 SocketTransport.INSTANCE.listenAddress(address.host(), address.port()),
                 host.tls(),
                 host.callers()::ofConnection,
@@ -102,7 +95,7 @@ public final class Listener implements AutoCloseable {
                 services);
     }
 
-    static Listener start(
+    Listener(
             SocketAddress address,
             @Nullable NodeTls tls,
             UnaryOperator<Caller> policy,
@@ -114,17 +107,17 @@ public final class Listener implements AutoCloseable {
             throws IOException {
         NOISY.stream().filter(log -> log.getLevel() == null).forEach(log -> log.setLevel(Level.SEVERE));
 
-        EventLoopGroup eventLoops = SocketTransport.INSTANCE.eventLoops(1, "dsfm-api");
+        eventLoops = SocketTransport.INSTANCE.eventLoops(1, "dsfm-api");
         // The permits of the calls bound its queue.
-        ExecutorService worker = Executors.newSingleThreadExecutor(new DefaultThreadFactory("dsfm-api-json", true));
-        Connections connections = new Connections(limits);
+        worker = Executors.newSingleThreadExecutor(new DefaultThreadFactory("dsfm-api-json", true));
+        connections = new Connections(limits);
         JsonApi json = new JsonApi(methods, admission, limits.json(), limits.message(), worker, tokens);
         try {
             NettyServerBuilder builder = builder(address, new Negotiator(connections, json, tls, policy), limits)
                     .bossEventLoopGroup(eventLoops)
                     .workerEventLoopGroup(eventLoops);
             services.accept(builder);
-            return new Listener(connections, eventLoops, worker, builder.build().start());
+            server = builder.build().start();
         } catch (IOException | RuntimeException e) {
             worker.shutdown();
             SocketTransport.INSTANCE.release(eventLoops, Transport.RELEASE_MILLIS);
@@ -189,7 +182,8 @@ public final class Listener implements AutoCloseable {
         worker.shutdownNow();
     }
 
-    private record Negotiator(
+    /** What all connections of the port share. */
+    record Negotiator(
             Connections connections, JsonApi json, @Nullable NodeTls tls, UnaryOperator<Caller> policy)
             implements InternalProtocolNegotiator.ProtocolNegotiator {
 
@@ -200,7 +194,7 @@ public final class Listener implements AutoCloseable {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-            return new ProtocolDetector(connections, json, tls, policy, grpc);
+            return new ProtocolDetector(this, grpc);
         }
 
         @Override

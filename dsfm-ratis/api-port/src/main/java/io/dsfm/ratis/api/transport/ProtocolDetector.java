@@ -4,10 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.http.Response;
-import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.api.json.Responses;
 import io.dsfm.ratis.tls.Caller;
-import io.dsfm.ratis.tls.NodeTls;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Status;
@@ -17,14 +15,13 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sets up a new connection. Its first bytes, after TLS, decide between HTTP/2 and HTTP/1.1; this handler then removes
@@ -37,38 +34,28 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private static final ByteBuf PREFACE = Http2CodecUtil.connectionPrefaceBuf();
     private static final byte TLS_HANDSHAKE = 22;
 
-    private final Connections connections;
-    private final JsonApi json;
-    private final @Nullable NodeTls tls;
-    private final UnaryOperator<Caller> policy;
+    private final Listener.Negotiator port;
     private final GrpcHttp2ConnectionHandler grpc;
     private boolean isRefused;
 
-    ProtocolDetector(
-            Connections connections,
-            JsonApi json,
-            @Nullable NodeTls tls,
-            UnaryOperator<Caller> policy,
-            GrpcHttp2ConnectionHandler grpc) {
-        this.policy = policy;
-        this.connections = connections;
-        this.json = json;
-        this.tls = tls;
+    ProtocolDetector(Listener.Negotiator port, GrpcHttp2ConnectionHandler grpc) {
+        this.port = port;
         this.grpc = grpc;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         Channel channel = context.channel();
-        if (tls != null) {
-            context.pipeline()
-                    .addFirst(tls.apiHandlers(
+        if (port.tls() != null) {
+            ChannelHandler[] handlers = port.tls()
+                    .apiHandlers(
                             channel,
-                            json.tokens() != null,
-                            connections.limits().request(),
-                            plain -> refusal("this port requires TLS: use https://, or TLS credentials in gRPC")));
+                            port.json().tokens() != null,
+                            port.connections().limits().request(),
+                            plain -> refusal("this port requires TLS: use https://, or TLS credentials in gRPC"));
+            context.pipeline().addFirst(handlers);
         }
-        context.pipeline().addFirst(new Connection(connections, channel));
+        context.pipeline().addFirst(new Connection(port.connections(), channel));
     }
 
     @Override
@@ -78,7 +65,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (isRefused) {
             in.skipBytes(in.readableBytes());
         } else if (!Character.isLetter(first) && !Character.isWhitespace(first)) {
-            refuse(context, first == TLS_HANDSHAKE && tls == null);
+            refuse(context, first == TLS_HANDSHAKE && port.tls() == null);
             in.skipBytes(in.readableBytes());
         } else if (!ByteBufUtil.equals(PREFACE, 0, in, in.readerIndex(), length)) {
             startHttp1(context.pipeline());
@@ -92,9 +79,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         String hint = isTls
                 ? "this port does not use TLS: use http://, or plaintext in gRPC"
                 : "this port serves gRPC and JSON; commands and Java clients use the client-address";
-        connections.warn(
-                "rejected a connection with " + (isTls ? "TLS" : "an unknown protocol") + " on the API port",
-                "remote=" + context.channel().remoteAddress() + "; " + hint);
+        port.connections()
+                .warn(
+                        "rejected a connection with " + (isTls ? "TLS" : "an unknown protocol") + " on the API port",
+                        "remote=" + context.channel().remoteAddress() + "; " + hint);
         context.writeAndFlush(refusal(hint)).addListener(ChannelFutureListener.CLOSE);
     }
 
@@ -105,7 +93,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         pipeline.addLast(
                 new HttpResponseEncoder(),
                 decoder,
-                new Http1Handler(connection, decoder, json, caller(pipeline.channel())));
+                new Http1Handler(connection, decoder, port.json(), caller(pipeline.channel())));
         pipeline.remove(this); // passes the buffered bytes on
     }
 
@@ -120,12 +108,13 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                 .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, channel.localAddress())
                 .set(Listener.CALLER, caller)
                 .build());
-        Http2Router.install(pipeline.context(grpc), grpc, pipeline.get(Connection.class), json, caller);
+        new Http2Router(pipeline, grpc, port.json(), caller).install();
         pipeline.remove(this);
     }
 
     private Caller caller(Channel channel) {
-        return policy.apply(tls == null ? Caller.ANYBODY : tls.caller(channel));
+        return port.policy()
+                .apply(port.tls() == null ? Caller.ANYBODY : port.tls().caller(channel));
     }
 
     /** Returns an HTTP/1.1 response for a client that speaks the wrong protocol. */

@@ -81,7 +81,7 @@ final class EchoPort implements Methods, UnaryMethod, AutoCloseable {
         ServerServiceDefinition service = ServerServiceDefinition.builder("echo.Echo")
                 .addMethod(SAY, (call, headers) -> startGrpc(call))
                 .build();
-        listener = Listener.start(
+        listener = new Listener(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 tls,
                 caller -> caller,
