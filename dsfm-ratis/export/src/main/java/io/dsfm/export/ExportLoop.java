@@ -77,7 +77,8 @@ final class ExportLoop {
         this.options = options;
         this.id = id;
         this.leaseMillis = leaseMillis;
-        this.subscription = new Subscription(feed, options.from(), leaseMillis / RENEWALS_PER_LEASE);
+        this.subscription =
+                new Subscription(feed, options.from(), leaseMillis / RENEWALS_PER_LEASE, this::otherHistory);
         this.versions = new VersionGate(check);
         this.progress = new Progress(feed, leaseMillis);
         this.contactMillis = feed.millis();
@@ -201,11 +202,7 @@ final class ExportLoop {
     }
 
     private void export(GroupView group) throws SinkException, ExportException, InterruptedException {
-        try {
-            subscription.fill(position(), group, STEP_MILLIS);
-        } catch (Subscription.ContradictedException e) {
-            throw otherHistory(String.valueOf(e.getMessage()));
-        }
+        subscription.fill(position(), group, STEP_MILLIS);
         List<StreamResult> batch = subscription.upTo(versions.checkedSequence());
         if (!batch.isEmpty() && sink.isFull()) {
             batch = List.of();

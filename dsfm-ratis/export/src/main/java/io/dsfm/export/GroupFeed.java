@@ -46,14 +46,11 @@ final class GroupFeed implements Feed {
                 .source(options.source())
                 .windowBytes(options.windowBytes())
                 .tls(options.tls());
-        stream = position == null
-                ? ResultStream.open(builder.from(options.from() == StreamOptions.NEXT ? 1 : options.from())
-                        .build())
-                : ResultStream.open(
-                        builder.from(position.sequence() + 1).build(),
-                        SocketTransport.INSTANCE,
-                        position.chainDigest() == Position.UNKNOWN_DIGEST ? null : position.chainDigest(),
-                        () -> {});
+        long start = options.from() == StreamOptions.NEXT ? 1 : options.from();
+        builder.from(position == null ? start : position.sequence() + 1);
+        Long digest =
+                position == null || position.chainDigest() == Position.UNKNOWN_DIGEST ? null : position.chainDigest();
+        stream = ResultStream.open(builder.build(), SocketTransport.INSTANCE, digest, () -> {});
     }
 
     @Override

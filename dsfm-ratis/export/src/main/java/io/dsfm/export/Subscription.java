@@ -4,6 +4,7 @@ import io.dsfm.export.ExportException.Reason;
 import io.dsfm.ratis.stream.StreamResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ final class Subscription {
     private final Feed feed;
     private final long from;
     private final long transactionMillis;
+    private final Function<String, ExportException> otherHistory;
     private final List<StreamResult> pending = new ArrayList<>();
     private long pendingBytes;
     private int limit = RESULTS_FIRST;
@@ -40,32 +42,23 @@ final class Subscription {
 
     private long reopenMillis;
 
-    /** A node has other results than those exported. */
-    static final class ContradictedException extends Exception {
-
-        private static final long serialVersionUID = 1;
-
-        ContradictedException(String message) {
-            super(message);
-        }
-    }
-
     /**
      * Creates a closed subscription.
      *
      * @param from the configured start, for messages
      * @param transactionMillis how long a transaction should take at most
      */
-    Subscription(Feed feed, long from, long transactionMillis) {
+    Subscription(Feed feed, long from, long transactionMillis, Function<String, ExportException> otherHistory) {
         this.feed = feed;
         this.from = from;
         this.transactionMillis = transactionMillis;
+        this.otherHistory = otherHistory;
         this.reopenMillis = feed.millis();
     }
 
     /** Adds the results that have arrived to the batch, and waits for the first one. */
     void fill(@Nullable Position position, GroupView group, long waitMillis)
-            throws ExportException, ContradictedException, InterruptedException {
+            throws ExportException, InterruptedException {
         if (!isOpen) {
             if (feed.millis() - reopenMillis < 0) {
                 feed.sleep(waitMillis);
@@ -92,14 +85,13 @@ final class Subscription {
         }
     }
 
-    private void onEnded(Feed.Ended ended, @Nullable Position position, GroupView group)
-            throws ExportException, ContradictedException {
+    private void onEnded(Feed.Ended ended, @Nullable Position position, GroupView group) throws ExportException {
         close();
         String message = String.valueOf(ended.getMessage());
         switch (ended.reason) {
             case TOO_SLOW, CLOSED -> LOG.info("subscribing again: {}", message);
             case TOO_OLD -> onTooOld(ended, position == null ? Math.max(1, from) : position.sequence() + 1, group);
-            case CONTRADICTED -> throw new ContradictedException(message);
+            case CONTRADICTED -> throw otherHistory.apply(message);
             case REFUSED -> throw new ExportException(ended.isDenied ? Reason.NOT_PERMITTED : Reason.INVALID, message);
         }
     }

@@ -8,17 +8,9 @@ import org.jspecify.annotations.Nullable;
 /** The options of one kind of sink, as a picocli mixin. It must not create a logger before {@link #sink} is called. */
 interface Destination {
 
-    /**
-     * The options that all sinks share.
-     *
-     * @param from the first sequence, or {@code StreamOptions.OLDEST}; null without {@code --from}
-     */
+    /** The options that all sinks share. */
     record Shared(
-            String name,
-            @Nullable String user,
-            @Nullable String password,
-            @Nullable Long from,
-            EventFormat format) {
+            String name, @Nullable String user, @Nullable String password, EventFormat format) {
 
         @Override
         public String toString() {

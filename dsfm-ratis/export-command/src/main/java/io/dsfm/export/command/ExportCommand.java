@@ -109,7 +109,7 @@ final class ExportCommand extends SubscriberCommand {
         Sink sink;
         try {
             String password = Password.read(passwordFile, environment());
-            sink = destination.sink(new Destination.Shared(name, user, password, from, events));
+            sink = destination.sink(new Destination.Shared(name, user, password, events));
         } catch (IllegalArgumentException e) {
             throw new CommandException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
         }

@@ -21,7 +21,7 @@ final class SecretsTest {
 
     private static Sink sink(String url) throws CommandException {
         return CommandLine.populateCommand(new JdbcOptions(), "--jdbc", url)
-                .sink(new Destination.Shared("default", null, null, null, result -> List.of()));
+                .sink(new Destination.Shared("default", null, null, result -> List.of()));
     }
 
     @Test

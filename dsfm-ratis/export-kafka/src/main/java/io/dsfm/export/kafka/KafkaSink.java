@@ -303,13 +303,9 @@ public final class KafkaSink implements Sink {
 
     private LastRecord newReader(Topics.Topic from, Predicate<ConsumerRecord<String, byte[]>> isWanted, long first)
             throws SinkException {
-        return new LastRecord(
-                create(() -> new KafkaConsumer<>(
-                        settings.consumer(), new StringDeserializer(), new ByteArrayDeserializer())),
-                from.partition(),
-                isWanted,
-                first,
-                settings.callTimeout());
+        var consumer = create(
+                () -> new KafkaConsumer<>(settings.consumer(), new StringDeserializer(), new ByteArrayDeserializer()));
+        return new LastRecord(consumer, from.partition(), isWanted, first, settings.callTimeout());
     }
 
     private <T> T create(Supplier<T> client) throws SinkException {

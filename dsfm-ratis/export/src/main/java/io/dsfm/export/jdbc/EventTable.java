@@ -98,8 +98,7 @@ final class EventTable implements Contents {
                             + ", next=" + first + "; if they are this group's, continue with --from " + (newest + 1)
                             + "; otherwise delete the rows from sequence " + first + " on, or choose another --table");
         }
-        try (PreparedStatement insert =
-                connection.prepareStatement(requireNonNull(table).sql(INSERT + "VALUES (?, ?, ?, ?, ?)"))) {
+        try (PreparedStatement insert = requireNonNull(table).prepare(INSERT + "VALUES (?, ?, ?, ?, ?)")) {
             for (StreamResult result : results) {
                 for (JsonEvent event : format.events(result)) {
                     bind(insert, event);
@@ -130,9 +129,7 @@ final class EventTable implements Contents {
     }
 
     private long newest(long lastEvent) throws SQLException, SinkException {
-        Table events = requireNonNull(table);
-        try (PreparedStatement select =
-                        events.connection.prepareStatement(events.sql("SELECT MAX({sequence}) FROM {table}"));
+        try (PreparedStatement select = requireNonNull(table).prepare("SELECT MAX({sequence}) FROM {table}");
                 ResultSet row = select.executeQuery()) {
             return row.next() ? row.getLong(1) : 0;
         } catch (SQLException e) {

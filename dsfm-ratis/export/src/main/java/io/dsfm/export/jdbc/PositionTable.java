@@ -3,7 +3,6 @@ package io.dsfm.export.jdbc;
 import io.dsfm.export.Checkpoint;
 import io.dsfm.export.Position;
 import io.dsfm.export.SinkException;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,7 +23,6 @@ final class PositionTable {
     private static final String LOCK_TIMEOUT = "55P03";
 
     private final Table table;
-    private final Connection connection;
     private final Session session;
     private final String name;
     private boolean exists;
@@ -42,7 +40,6 @@ final class PositionTable {
 
     PositionTable(Table table, String name) {
         this.table = table;
-        this.connection = table.connection;
         this.session = table.session;
         this.name = name;
     }
@@ -62,13 +59,11 @@ final class PositionTable {
 
     /** Reads the row in the current transaction. */
     Row read() throws SQLException, SinkException {
-        try (PreparedStatement select = connection.prepareStatement(
-                table.sql(
-                        "SELECT {owner}, {revision}, {group_id}, {sequence}, {chain_digest}, {last_event} FROM {table} WHERE {name} = ?"))) {
-            select.setString(1, name);
-            try (ResultSet row = select.executeQuery()) {
-                return row.next() ? decode(row) : Row.NONE;
-            }
+        String sql =
+                "SELECT {owner}, {revision}, {group_id}, {sequence}, {chain_digest}, {last_event} FROM {table} WHERE {name} = ?";
+        try (PreparedStatement select = table.prepare(sql, name);
+                ResultSet row = select.executeQuery()) {
+            return row.next() ? decode(row) : Row.NONE;
         } catch (SQLException e) {
             throw unlessDropped(e);
         }
@@ -113,21 +108,17 @@ final class PositionTable {
     }
 
     private int insertRow() throws SQLException {
-        try (PreparedStatement insert = connection.prepareStatement(
-                table.sql(
-                        "INSERT INTO {table} ({name}, {epoch}, {revision}, {sequence}, {last_event}) VALUES (?, 0, 0, 0, 0)"))) {
-            insert.setString(1, name);
+        String sql =
+                "INSERT INTO {table} ({name}, {epoch}, {revision}, {sequence}, {last_event}) VALUES (?, 0, 0, 0, 0)";
+        try (PreparedStatement insert = table.prepare(sql, name)) {
             return insert.executeUpdate();
         }
     }
 
     private boolean hasRow() throws SQLException {
-        try (PreparedStatement select =
-                connection.prepareStatement(table.sql("SELECT {epoch} FROM {table} WHERE {name} = ?"))) {
-            select.setString(1, name);
-            try (ResultSet row = select.executeQuery()) {
-                return row.next();
-            }
+        try (PreparedStatement select = table.prepare("SELECT {epoch} FROM {table} WHERE {name} = ?", name);
+                ResultSet row = select.executeQuery()) {
+            return row.next();
         }
     }
 
@@ -159,10 +150,8 @@ final class PositionTable {
         if (session.dialect == Dialect.POSTGRESQL) {
             session.execute("SET LOCAL lock_timeout = '1s'");
         }
-        try (PreparedStatement update = connection.prepareStatement(
-                table.sql("UPDATE {table} SET {epoch} = ?, {revision} = {revision} + 1 WHERE {name} = ?"))) {
-            update.setLong(1, epoch);
-            update.setString(2, name);
+        try (PreparedStatement update = table.prepare(
+                "UPDATE {table} SET {epoch} = ?, {revision} = {revision} + 1 WHERE {name} = ?", epoch, name)) {
             update.executeUpdate();
         }
     }
@@ -172,11 +161,10 @@ final class PositionTable {
      * that stopped while sending a statement. A row's {@code xmax} is the transaction that is updating it.
      */
     private boolean terminateLockHolder() throws SQLException {
-        try (PreparedStatement terminate = connection.prepareStatement(
-                table.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user"
-                        + " AND application_name = current_setting('application_name')"
-                        + " AND backend_xid = (SELECT xmax FROM {table} WHERE {name} = ?)"))) {
-            terminate.setString(1, name);
+        String sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user"
+                + " AND application_name = current_setting('application_name')"
+                + " AND backend_xid = (SELECT xmax FROM {table} WHERE {name} = ?)";
+        try (PreparedStatement terminate = table.prepare(sql, name)) {
             return terminate.execute();
         }
     }
@@ -184,9 +172,9 @@ final class PositionTable {
     /** Stores the row in the current transaction, unless another exporter has started an epoch. */
     void update(Row row) throws SQLException, SinkException {
         Position position = row.checkpoint().position();
-        try (PreparedStatement update = connection.prepareStatement(table.sql(
+        try (PreparedStatement update = table.prepare(
                 "UPDATE {table} SET {owner} = ?, {revision} = ?, {group_id} = ?, {sequence} = ?, {chain_digest} = ?,"
-                        + " {last_event} = ? WHERE {name} = ? AND {epoch} = ?"))) {
+                        + " {last_event} = ? WHERE {name} = ? AND {epoch} = ?")) {
             update.setString(1, row.checkpoint().owner());
             update.setLong(2, row.checkpoint().revision());
             update.setString(3, position == null ? "" : position.groupId());

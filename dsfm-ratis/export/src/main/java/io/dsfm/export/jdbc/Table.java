@@ -3,8 +3,8 @@ package io.dsfm.export.jdbc;
 import static java.util.stream.Collectors.joining;
 
 import io.dsfm.export.SinkException;
-import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
@@ -29,7 +29,6 @@ final class Table {
     private static final Pattern COLUMN = Pattern.compile("\\{(\\w+)}");
 
     final Session session;
-    final Connection connection;
     final String name;
     private final String quote;
     private final boolean isUpperCase;
@@ -37,9 +36,8 @@ final class Table {
 
     Table(Session session, String name) throws SQLException {
         this.session = session;
-        this.connection = session.connection;
         this.name = name;
-        DatabaseMetaData metadata = connection.getMetaData();
+        DatabaseMetaData metadata = session.connection.getMetaData();
         this.quote = metadata.getIdentifierQuoteString().strip();
         this.isUpperCase = metadata.storesUpperCaseIdentifiers();
         this.isLowerCase = metadata.storesLowerCaseIdentifiers();
@@ -56,7 +54,7 @@ final class Table {
     }
 
     /** Replaces {@code {table}} with the table's name, and quotes every other name in braces. */
-    String sql(String template) {
+    private String sql(String template) {
         return COLUMN.matcher(template)
                 .replaceAll(match -> match.group(1).equals("table")
                         ? Stream.of(name.split("\\.", -1)).map(this::quoted).collect(joining("."))
@@ -68,6 +66,15 @@ final class Table {
                 ? identifier.toUpperCase(Locale.ROOT)
                 : isLowerCase ? identifier.toLowerCase(Locale.ROOT) : identifier;
         return quote + folded + quote;
+    }
+
+    /** Prepares a statement and binds its first parameters, which must not be null. */
+    PreparedStatement prepare(String template, Object... parameters) throws SQLException {
+        PreparedStatement statement = session.connection.prepareStatement(sql(template));
+        for (int i = 0; i < parameters.length; i++) {
+            statement.setObject(i + 1, parameters[i]);
+        }
+        return statement;
     }
 
     /** Runs a statement in a transaction of its own. */
@@ -89,7 +96,7 @@ final class Table {
     }
 
     private Map<String, String> selectColumns() throws SQLException {
-        try (Statement statement = connection.createStatement();
+        try (Statement statement = session.connection.createStatement();
                 ResultSet rows = statement.executeQuery(sql("SELECT * FROM {table} WHERE 1 = 0"))) {
             ResultSetMetaData columns = rows.getMetaData();
             Map<String, String> types = new LinkedHashMap<>();
