@@ -3,16 +3,15 @@ package io.dsfm.ratis.client;
 import io.dsfm.ratis.client.ClientSession.Verdict;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.ClientFrame;
-import io.dsfm.ratis.proto.KeepAlive;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.SessionOpened;
-import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -59,29 +58,24 @@ final class ClientAgent implements NodeLink.Listener {
     private @Nullable SessionCloser closer;
 
     ClientAgent(
-            Transport transport,
-            EventLoop eventLoop,
-            ClientOptions options,
-            SubmitQueue queue,
-            ClientSession session,
-            Random random) {
+            Transport transport, EventLoop eventLoop, ClientOptions options, SubmitQueue queue, long correlationId) {
         this.transport = transport;
         this.eventLoop = eventLoop;
         this.queue = queue;
-        this.session = session;
+        session = new ClientSession(options.clientId(), correlationId, options.window(), queue);
+        Random random = new Random(correlationId);
         alarm = new Alarm(eventLoop, this::onTimer);
         routes = new Routes(options.addresses());
-        pin = new GroupPin(options.groupId(), this);
-        search =
-                new LeaderSearch(options.addresses(), random, address -> open(address, options.group(), options.tls()));
+        pin = new GroupPin(options.groupId());
+        search = new LeaderSearch(options.addresses(), random, address -> open(address, options));
         pause = new Backoff(random, LONGEST_PAUSE_NANOS);
     }
 
-    private NodeLink open(HostPort address, String group, @Nullable ClientTls tls) {
+    private NodeLink open(HostPort address, ClientOptions options) {
         long now = ClientClock.nanos();
         // Only the leader is worth a tunnel: any reachable node reports leader changes.
         Route route = routes.next(address, transport.usesSockets() && search.isSought(address), now);
-        return new NodeLink(transport, eventLoop, route, routes, group, tls, pin, now);
+        return new NodeLink(transport, eventLoop, route, routes, options.group(), options.tls(), this, now);
     }
 
     void start() {
@@ -99,18 +93,15 @@ final class ClientAgent implements NodeLink.Listener {
 
     void ask(PendingQuery question) {
         if (closed || !fatalError.isEmpty()) {
-            question.completeExceptionally(
-                    closed
-                            ? new RefusedException(RefusedException.Reason.CLOSED, "client is closed")
-                            : new RefusedException(fatalError));
+            question.completeExceptionally(closed ? RefusedException.closed() : new RefusedException(fatalError));
             return;
         }
         queries.add(question);
         afterEvent();
     }
 
-    void await(PendingOpen opening) {
-        openings.add(opening);
+    void await(CompletableFuture<Long> ready, long deadlineNanos) {
+        openings.add(ready, deadlineNanos);
         if (closed) {
             openings.close();
         }
@@ -143,6 +134,9 @@ final class ClientAgent implements NodeLink.Listener {
 
     @Override
     public void onFrame(NodeLink link, NodeFrame frame) {
+        if (!pin.admits(link, frame)) {
+            return;
+        }
         if (closer != null) {
             closer.onFrame(link, frame);
             return;
@@ -150,16 +144,19 @@ final class ClientAgent implements NodeLink.Listener {
         switch (frame.getKindCase()) {
             case WELCOME -> {
                 search.onWelcome(link, frame.getWelcome());
-                if (!link.isOpen()) {
-                    return; // closed as a duplicate of another link to the same node
+                if (link.isOpen()) { // unless it was closed as a duplicate of another link to the same node
+                    onWelcome(link, frame.getWelcome().getLeader());
                 }
-                onWelcome(link, frame.getWelcome().getLeader());
                 return;
             }
             case LEADER_CHANGED ->
                 onLeaderChanged(link, frame.getLeaderChanged().getLeader());
             case REFUSAL -> onRefusal(link, frame.getRefusal());
-            case SESSION_OPENED -> onSessionOpened(link, frame.getSessionOpened());
+            case SESSION_OPENED -> {
+                if (session.onOpened(frame.getSessionOpened())) {
+                    onProgress(link);
+                }
+            }
             case ANSWER -> {
                 onProgress(link);
                 queries.onAnswer(frame.getAnswer());
@@ -173,7 +170,7 @@ final class ClientAgent implements NodeLink.Listener {
 
     @Override
     public void onOutcomes(NodeLink link, OutcomeReader outcomes) {
-        if (closer != null) {
+        if (!pin.admits(link, true) || closer != null) {
             return;
         }
         if (link == source) {
@@ -244,10 +241,7 @@ final class ClientAgent implements NodeLink.Listener {
         if (!isLeaderItself(link, named) || isDuplicateOfLeaderLink(link)) {
             return;
         }
-        session.onMaxInput(link.welcome().getMaxInputBytes());
-        session.onSupportsKeys(link.welcome().getSupportsKeys());
-        session.onSupportsVouchers(link.welcome().getSupportsVouchers());
-        session.onMaySubmit(!link.welcome().getMayNotSubmit());
+        session.onLeader(link.welcome());
         if (link != leader) {
             NodeLink before = source;
             leader = link;
@@ -297,12 +291,6 @@ final class ClientAgent implements NodeLink.Listener {
         search.start(ClientClock.nanos());
     }
 
-    private void onSessionOpened(NodeLink link, SessionOpened opened) {
-        if (session.onOpened(opened)) {
-            onProgress(link);
-        }
-    }
-
     private void onRefusal(NodeLink link, Refusal refusal) {
         if (link != source) {
             return;
@@ -330,18 +318,14 @@ final class ClientAgent implements NodeLink.Listener {
 
     private Verdict onOpeningRefused(Refusal refusal) {
         openingSent = false;
-        switch (refusal.getReason()) {
-            case NOT_LEADER -> {
-                return Verdict.FIND_LEADER;
-            }
+        return switch (refusal.getReason()) {
+            case NOT_LEADER -> Verdict.FIND_LEADER;
             case INVALID, TOO_LARGE -> {
                 session.onNeverOpened(refusal);
-                return Verdict.CONTINUE;
+                yield Verdict.CONTINUE;
             }
-            default -> {
-                return Verdict.WAIT;
-            }
-        }
+            default -> Verdict.WAIT;
+        };
     }
 
     private void onProgress(NodeLink link) {
@@ -361,9 +345,8 @@ final class ClientAgent implements NodeLink.Listener {
     private void onTimer() {
         long now = ClientClock.nanos();
         expire(now);
-        NodeLink link = leader;
-        if (link != null) {
-            watch(link, now);
+        if (leader != null) {
+            watch(leader, now);
         }
         search.onTimer(now);
         afterEvent();
@@ -377,27 +360,13 @@ final class ClientAgent implements NodeLink.Listener {
     }
 
     private void watch(NodeLink link, long nowNanos) {
-        switch (watch.check(link, search.isSearching(), nowNanos)) {
-            case SILENT -> link.ping(nowNanos);
-            case SUSPECT -> search.start(nowNanos);
-            case STALLED -> {
-                search.start(nowNanos);
-                restart();
-                watch.onProgress(nowNanos);
-            }
-            default -> {
-                // nothing to do
-            }
+        if (watch.check(link, search, nowNanos)) {
+            restart();
         }
         SessionOpened opened = session.opened();
         if (opened != null && session.loss() == null && nowNanos >= keepAliveNanos(opened)) {
             submittedNanos = nowNanos;
-            link.send(ClientFrame.newBuilder()
-                    .setKeepAlive(KeepAlive.newBuilder()
-                            .setClientId(opened.getClientId())
-                            .setSessionId(opened.getSessionId()))
-                    .build());
-            link.flush();
+            link.sendAndFlush(ClientFrame.newBuilder().setKeepAlive(ClientSession.keepAlive(opened)));
         }
     }
 
@@ -427,11 +396,11 @@ final class ClientAgent implements NodeLink.Listener {
         boolean written = false;
         if (session.isToBeOpened(!openings.isEmpty()) && !openingSent) {
             openingSent = true;
-            link.send(ClientFrame.newBuilder().setOpenSession(session.opening()).build());
+            link.send(ClientFrame.newBuilder().setOpenSession(session.opening()));
             written = true;
         }
-        while (link.isWritable()) {
-            SubmitFrame batch = session.loss() == null ? session.nextBatch() : null;
+        while (link.isWritable() && session.loss() == null) {
+            SubmitFrame batch = session.nextBatch();
             if (batch == null) {
                 break;
             }
@@ -444,7 +413,7 @@ final class ClientAgent implements NodeLink.Listener {
             if (query == null) {
                 break;
             }
-            link.send(ClientFrame.newBuilder().setQuery(query).build());
+            link.send(ClientFrame.newBuilder().setQuery(query));
             written = true;
         }
         if (written) {

@@ -1,6 +1,9 @@
 package io.dsfm.ratis.client;
 
+import static java.util.Objects.requireNonNull;
+
 import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.proto.KeepAlive;
 import io.dsfm.ratis.proto.MissingRight;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.OutcomeKind;
@@ -8,6 +11,7 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.proto.Settlement;
+import io.dsfm.ratis.proto.Welcome;
 import java.util.ArrayDeque;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,17 +52,13 @@ final class ClientSession {
 
     private @Nullable SessionOpened opened;
     private @Nullable RequestWindow numbered;
-    private int maxInputBytes = Integer.MAX_VALUE;
     /** A lower bound on the deadlines of all requests. */
     private long earliestDeadlineNanos = ClientClock.NEVER;
     /** Null unless the session is lost. */
     private @Nullable SessionLoss loss;
-    /** Whether to open the session before any request needs it. */
-    private boolean isEager = true;
-    /** Whether the leader understands idempotency keys. An older one would execute the input and ignore its key. */
-    private boolean supportsKeys;
-
-    private boolean supportsVouchers;
+    /** What the latest leader accepts. An older one would execute an input and ignore its key or voucher. */
+    private Welcome leader =
+            Welcome.newBuilder().setMaxInputBytes(Integer.MAX_VALUE).build();
 
     ClientSession(long clientId, long correlationId, int window, SubmitQueue queue) {
         this.clientId = clientId;
@@ -76,6 +76,10 @@ final class ClientSession {
                 .build();
     }
 
+    static KeepAlive.Builder keepAlive(SessionOpened session) {
+        return KeepAlive.newBuilder().setClientId(session.getClientId()).setSessionId(session.getSessionId());
+    }
+
     /** The group's confirmation of the session; null until it arrives. */
     @Nullable
     SessionOpened opened() {
@@ -88,17 +92,14 @@ final class ClientSession {
         return loss;
     }
 
-    /**
-     * Records whether this client has the submit right. A query-only client does not open a session eagerly, because
-     * the node would report that as a denied request.
-     */
-    void onMaySubmit(boolean maySubmit) {
-        isEager = maySubmit;
+    void onLeader(Welcome welcome) {
+        leader = welcome;
     }
 
     /** Whether a session should be opened. {@code isAwaited} means that a {@code ready()} call is waiting for it. */
     boolean isToBeOpened(boolean isAwaited) {
-        return loss == null && opened == null && (isEager || isAwaited || !waiting.isEmpty());
+        // A query-only client does not open a session eagerly, because the node would report a denied request.
+        return loss == null && opened == null && (!leader.getMayNotSubmit() || isAwaited || !waiting.isEmpty());
     }
 
     /** Whether a request or the OpenSession message still needs a response. */
@@ -108,18 +109,6 @@ final class ClientSession {
 
     long earliestDeadlineNanos() {
         return earliestDeadlineNanos;
-    }
-
-    void onSupportsKeys(boolean isSupported) {
-        supportsKeys = isSupported;
-    }
-
-    void onSupportsVouchers(boolean isSupported) {
-        supportsVouchers = isSupported;
-    }
-
-    void onMaxInput(int bytes) {
-        maxInputBytes = bytes;
     }
 
     /**
@@ -150,13 +139,10 @@ final class ClientSession {
         byte[] input = request.input;
         if (loss != null) {
             fail(request, loss.exception(request));
-        } else if (input != null && input.length > maxInputBytes) {
-            fail(
-                    request,
-                    new RefusedException(
-                            RefusedException.Reason.TOO_LARGE,
-                            "input too long: sizeBytes=" + input.length + ", accepted: up to " + maxInputBytes
-                                    + ", executed=no"));
+        } else if (input != null && input.length > leader.getMaxInputBytes()) {
+            String what =
+                    "input too long: sizeBytes=" + input.length + ", accepted: up to " + leader.getMaxInputBytes();
+            fail(request, new RefusedException(RefusedException.Reason.TOO_LARGE, what + ", executed=no"));
         } else {
             waiting.add(request);
             earliestDeadlineNanos = Math.min(earliestDeadlineNanos, request.deadlineNanos);
@@ -183,9 +169,9 @@ final class ClientSession {
                 numbers.add(waiting.remove());
                 continue;
             }
-            if (!supportsKeys && !request.key.isEmpty() && !request.hasFailed()) {
+            if (!leader.getSupportsKeys() && !request.key.isEmpty() && !request.hasFailed()) {
                 fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_KEYS));
-            } else if (!supportsVouchers && !request.voucher.isEmpty() && !request.hasFailed()) {
+            } else if (!leader.getSupportsVouchers() && !request.voucher.isEmpty() && !request.hasFailed()) {
                 fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_VOUCHERS));
             }
             if (!batch.tryAdd(request)) {
@@ -307,27 +293,18 @@ final class ClientSession {
         if (numbers == null || refusal.getClientId() != clientId || !numbers.onRefused(number)) {
             return Verdict.CONTINUE;
         }
-        switch (refusal.getReason()) {
-            case NOT_LEADER -> {
-                return Verdict.FIND_LEADER;
-            }
-            case PREDECESSOR_REFUSED -> {
-                return Verdict.CONTINUE;
-            }
+        return switch (refusal.getReason()) {
+            case NOT_LEADER -> Verdict.FIND_LEADER;
+            case PREDECESSOR_REFUSED -> Verdict.CONTINUE;
             case TOO_LARGE, INVALID, KEYS_UNSUPPORTED -> {
-                onRefusedPermanently(numbers.get(number), refusal);
-                return Verdict.CONTINUE;
+                onRefusedPermanently(requireNonNull(numbers.get(number)), refusal);
+                yield Verdict.CONTINUE;
             }
-            default -> {
-                return Verdict.WAIT;
-            }
-        }
+            default -> Verdict.WAIT;
+        };
     }
 
-    private void onRefusedPermanently(@Nullable Request request, Refusal refusal) {
-        if (request == null) {
-            return;
-        }
+    private void onRefusedPermanently(Request request, Refusal refusal) {
         String what = "request refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail();
         if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
             lose(SessionLoss.of(what, Refusals.right(refusal.getMissingRight()))); // every other request would fail too
@@ -399,7 +376,7 @@ final class ClientSession {
     /** Fails all requests because the client was closed. */
     void close() {
         endAll(request -> request.failure(RefusedException.Reason.CLOSED, "client was closed"));
-        queue.end(() -> new RefusedException(RefusedException.Reason.CLOSED, "client is closed"));
+        queue.end(RefusedException::closed);
     }
 
     private void endAll(Function<Request, GroupClientException> failure) {

@@ -8,14 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ties a client to one group id, so that it never mixes the results of two groups of the same name. The id is either
  * given, or that of the first node that serves the client. A mere welcome does not pin, since it may come from a node
- * with stale data. Links to nodes with another id, or with none yet, are closed before their frames are delivered.
+ * with stale data. Links to nodes with another id, or with none yet, are closed before their frames are handled.
  * Older nodes do not state an id, and are accepted.
  *
  * <p>Threading: the client's event loop.
  */
-final class GroupPin implements NodeLink.Listener {
+final class GroupPin {
 
-    private final NodeLink.Listener client;
     private volatile String id;
     /** While there is no id: the link that has served the client. Its node sends a new welcome once it has an id. */
     private @Nullable NodeLink serving;
@@ -23,9 +22,8 @@ final class GroupPin implements NodeLink.Listener {
     private @Nullable Welcome accepted;
 
     /** Creates the pin; {@code id} is empty if it is not known in advance. */
-    GroupPin(String id, NodeLink.Listener client) {
+    GroupPin(String id) {
         this.id = id;
-        this.client = client;
     }
 
     /** Returns the group id, or an empty string while it is not known. Any thread. */
@@ -42,23 +40,13 @@ final class GroupPin implements NodeLink.Listener {
         return id.toLowerCase(Locale.ROOT);
     }
 
-    @Override
-    public void onFrame(NodeLink link, NodeFrame frame) {
-        if (admits(link, frame.hasSessionOpened() || frame.hasAnswer() || frame.hasSubscribed())) {
-            client.onFrame(link, frame);
-        }
+    boolean admits(NodeLink link, NodeFrame frame) {
+        return admits(link, frame.hasSessionOpened() || frame.hasAnswer() || frame.hasSubscribed());
     }
 
-    @Override
-    public void onOutcomes(NodeLink link, OutcomeReader outcomes) {
-        if (admits(link, true)) {
-            client.onOutcomes(link, outcomes);
-        }
-    }
-
-    /** Whether to deliver a frame. {@code isService} means that the frame serves a request of the client. */
+    /** Whether to handle a frame. {@code isService} means that the frame serves a request of the client. */
     @SuppressWarnings("ReferenceEquality") // comparing the messages' contents would slow down every frame
-    private boolean admits(NodeLink link, boolean isService) {
+    boolean admits(NodeLink link, boolean isService) {
         Welcome welcome = link.welcome();
         if (welcome == null || welcome == accepted) {
             return true;
@@ -79,20 +67,5 @@ final class GroupPin implements NodeLink.Listener {
             return false;
         }
         return true;
-    }
-
-    @Override
-    public void onReadComplete(NodeLink link) {
-        client.onReadComplete(link);
-    }
-
-    @Override
-    public void onWritable(NodeLink link) {
-        client.onWritable(link);
-    }
-
-    @Override
-    public void onClosed(NodeLink link, String reason) {
-        client.onClosed(link, reason);
     }
 }

@@ -4,7 +4,6 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Member;
 import io.dsfm.ratis.proto.Welcome;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -286,7 +285,11 @@ final class LeaderSearch {
     /** Closes all links. */
     void close() {
         searching = false;
-        links().forEach(link -> link.close("client is closed"));
+        for (Endpoint endpoint : endpoints.values()) {
+            if (endpoint.link != null) {
+                endpoint.link.close("client is closed");
+            }
+        }
     }
 
     private void learn(String address, String node) {
@@ -308,15 +311,5 @@ final class LeaderSearch {
         if (endpoints.size() < ENDPOINTS_MAX) {
             endpoints.computeIfAbsent(address, unknown -> new Endpoint(unknown.toString(), random));
         }
-    }
-
-    private List<NodeLink> links() {
-        List<NodeLink> links = new ArrayList<>(endpoints.size());
-        for (Endpoint endpoint : endpoints.values()) {
-            if (endpoint.link != null) {
-                links.add(endpoint.link);
-            }
-        }
-        return links;
     }
 }

@@ -20,18 +20,6 @@ final class LeaderWatch {
     /** Without requests in flight: the ping interval. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The state of the leader, and the action it calls for. */
-    enum Finding {
-        /** No action. */
-        HEALTHY,
-        /** Ping the leader. */
-        SILENT,
-        /** Search for the leader. */
-        SUSPECT,
-        /** Search for the leader and resend everything. */
-        STALLED
-    }
-
     private boolean due;
     /** When the last response arrived, or when the client last went from idle to busy. */
     private long progressNanos;
@@ -48,22 +36,29 @@ final class LeaderWatch {
         return due;
     }
 
-    /** Records that a response arrived or that everything was resent. */
+    /** Records that a response arrived. */
     void onProgress(long nowNanos) {
         progressNanos = nowNanos;
     }
 
-    Finding check(NodeLink leader, boolean searching, long nowNanos) {
+    /** Takes the step that is due, if any. Returns whether the caller must resend all requests. */
+    boolean check(NodeLink leader, LeaderSearch search, long nowNanos) {
         if (due && nowNanos >= progressNanos + STALL_NANOS) {
-            return Finding.STALLED;
+            search.start(nowNanos);
+            progressNanos = nowNanos;
+            return true;
         }
-        if (nowNanos < checkNanos(leader, searching)) {
-            return Finding.HEALTHY;
+        if (nowNanos >= checkNanos(leader, search.isSearching())) {
+            if (leader.askedNanos() == NodeLink.NOT_ASKED) {
+                leader.ping(nowNanos);
+            } else {
+                search.start(nowNanos);
+            }
         }
-        return leader.askedNanos() == NodeLink.NOT_ASKED ? Finding.SILENT : Finding.SUSPECT;
+        return false;
     }
 
-    /** When {@link #check} will next call for an action. */
+    /** When {@link #check} next has work. */
     long dueNanos(NodeLink leader, boolean searching) {
         long check = checkNanos(leader, searching);
         return due ? Math.min(check, progressNanos + STALL_NANOS) : check;

@@ -383,8 +383,7 @@ public final class NodeClient implements AutoCloseable {
         }
         long id = ++lastCorrelationId;
         inFlight.put(id, answer);
-        open.send(question.apply(id).setReportProgress(progressListener != null).build());
-        open.flush();
+        open.sendAndFlush(question.apply(id).setReportProgress(progressListener != null));
         if (!answer.isDone()) {
             restartTimeout(id);
             answer.whenComplete((frame, failure) -> cancel(timeouts.remove(id)));

@@ -110,9 +110,7 @@ final class NodeLink {
                         decoder.shortcut(NodeLink.this::tryReadOutcomes);
                         ch.pipeline()
                                 .addLast(DECODER, decoder)
-                                .addLast(SubmitEncoder.INSTANCE)
-                                .addLast(FrameEncoder.INSTANCE)
-                                .addLast(new FrameAdapter());
+                                .addLast(new SubmitFrame.Encoder(), FrameEncoder.INSTANCE, new FrameAdapter());
                     }
                 })
                 .connect(transport.address(dial.host(), dial.port()));
@@ -166,13 +164,18 @@ final class NodeLink {
         return askedNanos;
     }
 
-    void send(ClientFrame frame) {
-        channel.write(frame, channel.voidPromise());
+    void send(ClientFrame.Builder frame) {
+        channel.write(frame.build(), channel.voidPromise());
     }
 
     /** Encodes the batch before it returns. */
     void send(SubmitFrame batch) {
         channel.write(batch, channel.voidPromise());
+    }
+
+    void sendAndFlush(ClientFrame.Builder frame) {
+        send(frame);
+        flush();
     }
 
     void flush() {
@@ -181,12 +184,12 @@ final class NodeLink {
 
     /** Sends a ping, unless a response is already outstanding. */
     void ping(long nowNanos) {
-        ask(ClientFrame.newBuilder().setPing(Ping.getDefaultInstance()).build(), nowNanos);
+        ask(ClientFrame.newBuilder().setPing(Ping.getDefaultInstance()), nowNanos);
     }
 
     /** Asks for the leader, unless a response is already outstanding. The node replies with a {@link Welcome}. */
     void askLeader(long nowNanos) {
-        ask(ClientFrame.newBuilder().setHello(WireProtocol.hello(group)).build(), nowNanos);
+        ask(ClientFrame.newBuilder().setHello(WireProtocol.hello(group)), nowNanos);
     }
 
     /** Closes the link to a node that this client must never use. */
@@ -213,11 +216,10 @@ final class NodeLink {
         listener.onClosed(this, reason);
     }
 
-    private void ask(ClientFrame question, long nowNanos) {
+    private void ask(ClientFrame.Builder question, long nowNanos) {
         if (askedNanos == NOT_ASKED) {
             askedNanos = nowNanos;
-            send(question);
-            flush();
+            sendAndFlush(question);
         }
     }
 
@@ -250,8 +252,7 @@ final class NodeLink {
             if (isAwaitingTunnel()) {
                 hello.setTunnelTo(route.address().toString());
             }
-            send(ClientFrame.newBuilder().setHello(hello).build());
-            flush();
+            sendAndFlush(ClientFrame.newBuilder().setHello(hello));
         }
 
         private boolean isAwaitingTunnel() {
@@ -289,7 +290,7 @@ final class NodeLink {
             if (frame.hasGoodbye()) {
                 GoodbyeReason reason = frame.getGoodbye().getReason();
                 isIncompatible = reason == GoodbyeReason.WRONG_GROUP || reason == GoodbyeReason.UNSUPPORTED_PROTOCOL;
-                close("node closed the connection: reason=" + frame.getGoodbye().getReason() + ", detail="
+                close("node closed the connection: reason=" + reason + ", detail="
                         + frame.getGoodbye().getDetail());
                 return;
             }

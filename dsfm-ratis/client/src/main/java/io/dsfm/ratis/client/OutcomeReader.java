@@ -234,13 +234,8 @@ final class OutcomeReader {
 
     /** Copies the outcome into a result, which outlives the frame. */
     Result result() {
-        return new Result(
-                requestNumber,
-                index,
-                sequence,
-                timestampNanos,
-                fields.copy(replyStart, replyEnd),
-                eventCount == 0 ? List.of() : events());
+        List<Result.Event> events = eventCount == 0 ? List.of() : events();
+        return new Result(requestNumber, index, sequence, timestampNanos, fields.copy(replyStart, replyEnd), events);
     }
 
     private List<Result.Event> events() {

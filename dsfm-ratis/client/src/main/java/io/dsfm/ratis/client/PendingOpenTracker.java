@@ -3,6 +3,7 @@ package io.dsfm.ratis.client;
 import io.dsfm.ratis.proto.SessionOpened;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Tracks the calls of {@link GroupClient#ready} that are waiting for the session.
@@ -11,10 +12,13 @@ import java.util.List;
  */
 final class PendingOpenTracker {
 
+    /** One call, whose deadline is in {@link ClientClock} time. */
+    private record PendingOpen(CompletableFuture<Long> ready, long deadlineNanos) {}
+
     private List<PendingOpen> waiting = new ArrayList<>();
 
-    void add(PendingOpen opening) {
-        waiting.add(opening);
+    void add(CompletableFuture<Long> ready, long deadlineNanos) {
+        waiting.add(new PendingOpen(ready, deadlineNanos));
     }
 
     long earliestDeadlineNanos() {
@@ -33,11 +37,11 @@ final class PendingOpenTracker {
         waiting = new ArrayList<>();
         for (PendingOpen opening : pending) {
             if (loss != null) {
-                opening.completeExceptionally(loss.exception(loss.what()));
+                opening.ready.completeExceptionally(loss.exception(loss.what()));
             } else if (opened != null) {
-                opening.complete(opened.getLastRequestNumber());
+                opening.ready.complete(opened.getLastRequestNumber());
             } else if (opening.deadlineNanos <= nowNanos) {
-                opening.completeExceptionally(new RefusedException(
+                opening.ready.completeExceptionally(new RefusedException(
                         RefusedException.Reason.DEADLINE, "deadline passed before the session was open: " + state));
             } else {
                 waiting.add(opening);
@@ -46,8 +50,7 @@ final class PendingOpenTracker {
     }
 
     void close() {
-        waiting.forEach(opening -> opening.completeExceptionally(
-                new RefusedException(RefusedException.Reason.CLOSED, "client is closed")));
+        waiting.forEach(opening -> opening.ready.completeExceptionally(RefusedException.closed()));
         waiting = new ArrayList<>();
     }
 

@@ -12,7 +12,6 @@ import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Future;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -48,9 +47,7 @@ final class PipelinedClient implements GroupClient {
         eventLoops = transport.eventLoops(1, "dsfm-client-" + options.clientId());
         eventLoop = eventLoops.next();
         queue = new SubmitQueue(options.window());
-        long correlationId = IDS.nextLong();
-        ClientSession session = new ClientSession(options.clientId(), correlationId, options.window(), queue);
-        agent = new ClientAgent(transport, eventLoop, options, queue, session, new Random(correlationId));
+        agent = new ClientAgent(transport, eventLoop, options, queue, IDS.nextLong());
         drain = agent::onQueued;
     }
 
@@ -67,9 +64,10 @@ final class PipelinedClient implements GroupClient {
 
     @Override
     public CompletableFuture<Long> ready() {
-        PendingOpen opening = new PendingOpen(ClientClock.after(options.deadline()));
-        if (!tryExecute(() -> agent.await(opening))) {
-            opening.completeExceptionally(closed());
+        CompletableFuture<Long> opening = new CompletableFuture<>();
+        long deadlineNanos = ClientClock.after(options.deadline());
+        if (!tryExecute(() -> agent.await(opening, deadlineNanos))) {
+            opening.completeExceptionally(RefusedException.closed());
         }
         return opening;
     }
@@ -93,7 +91,7 @@ final class PipelinedClient implements GroupClient {
     public Submission submit(byte[] input, Release release, Duration deadline) {
         Request request = newRequest(input, release, deadline);
         Submission submission = request.newSubmission();
-        reserveAndEnqueue(request);
+        submit(request);
         return submission;
     }
 
@@ -103,23 +101,30 @@ final class PipelinedClient implements GroupClient {
     }
 
     private Request submit(Request request) {
-        reserveAndEnqueue(request);
+        if (queue.tryReserve() || awaitPermit(request)) {
+            enqueue(request);
+        }
         return request;
     }
 
-    private void reserveAndEnqueue(Request request) {
-        if (!queue.tryReserve()) {
-            if (eventLoop.inEventLoop()) {
-                throw new IllegalStateException(
-                        "window is full, and the client's own thread must not wait: window=" + options.window());
-            }
-            GroupClientException failure = reserve(request.deadlineNanos);
-            if (failure != null) {
-                request.fail(failure);
-                return;
-            }
+    /** Waits for room in the window. Returns false after failing the request. */
+    private boolean awaitPermit(Request request) {
+        if (eventLoop.inEventLoop()) {
+            throw new IllegalStateException(
+                    "window is full, and the client's own thread must not wait: window=" + options.window());
         }
-        enqueue(request);
+        try {
+            if (queue.tryReserve(request.deadlineNanos - ClientClock.nanos())) {
+                return true;
+            }
+            request.fail(new RefusedException(
+                    RefusedException.Reason.OVERLOADED,
+                    "window was full until the deadline: window=" + options.window() + ", executed=no"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            request.fail(new RefusedException("interrupted while the window was full: executed=no"));
+        }
+        return false;
     }
 
     private static Request newRequest(byte[] input, Release release, Duration deadline) {
@@ -176,7 +181,7 @@ final class PipelinedClient implements GroupClient {
 
     private PendingQuery ask(PendingQuery question) {
         if (!tryExecute(() -> agent.ask(question))) {
-            question.completeExceptionally(closed());
+            question.completeExceptionally(RefusedException.closed());
         }
         return question;
     }
@@ -220,20 +225,6 @@ final class PipelinedClient implements GroupClient {
         }
     }
 
-    private @Nullable GroupClientException reserve(long deadlineNanos) {
-        try {
-            if (queue.tryReserve(deadlineNanos - ClientClock.nanos())) {
-                return null;
-            }
-            return new RefusedException(
-                    RefusedException.Reason.OVERLOADED,
-                    "window was full until the deadline: window=" + options.window() + ", executed=no");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return new RefusedException("interrupted while the window was full: executed=no");
-        }
-    }
-
     private boolean tryExecute(Runnable task) {
         try {
             eventLoop.execute(task);
@@ -241,9 +232,5 @@ final class PipelinedClient implements GroupClient {
         } catch (RejectedExecutionException e) {
             return false;
         }
-    }
-
-    private static RefusedException closed() {
-        return new RefusedException(RefusedException.Reason.CLOSED, "client is closed");
     }
 }

@@ -5,6 +5,7 @@ import io.dsfm.ratis.client.ClientSession.Verdict;
 import io.dsfm.ratis.proto.Answer;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.RefusalReason;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -88,13 +89,9 @@ final class QueryTracker {
                         refusal, "query refused: reason=" + refusal.getReason() + ", detail=" + refusal.getDetail()));
                 return Verdict.CONTINUE;
             }
-            case NOT_LEADER -> {
-                toSend.add(id);
-                return Verdict.FIND_LEADER;
-            }
             default -> {
                 toSend.add(id);
-                return Verdict.WAIT;
+                return refusal.getReason() == RefusalReason.NOT_LEADER ? Verdict.FIND_LEADER : Verdict.WAIT;
             }
         }
     }

@@ -43,6 +43,10 @@ public sealed class RefusedException extends GroupClientException permits NotPer
         this.reason = reason;
     }
 
+    static RefusedException closed() {
+        return new RefusedException(Reason.CLOSED, "client is closed");
+    }
+
     /** Returns why the request was refused. */
     public Reason reason() {
         return reason;

@@ -74,25 +74,19 @@ final class Request extends CompletableFuture<Result> {
     final String voucher;
 
     Request(byte[] input, Release release, long deadlineNanos) {
-        this(input, release, "", "", "", deadlineNanos);
+        this(input, release, SubmitOptions.DEFAULT, deadlineNanos);
     }
 
     Request(byte[] input, SubmitOptions options, long deadlineNanos) {
-        this(
-                input,
-                requireNonNullElse(options.release(), Release.GROUP),
-                requireNonNullElse(options.idempotencyKey(), ""),
-                options.caller(),
-                options.voucher(),
-                deadlineNanos);
+        this(input, requireNonNullElse(options.release(), Release.GROUP), options, deadlineNanos);
     }
 
-    private Request(byte[] input, Release release, String key, String caller, String voucher, long deadlineNanos) {
-        this.voucher = voucher;
+    private Request(byte[] input, Release release, SubmitOptions options, long deadlineNanos) {
+        this.voucher = options.voucher();
         this.input = requireNonNull(input, "input");
         this.release = requireNonNull(release, "release");
-        this.key = key;
-        this.caller = key.isEmpty() ? "" : caller;
+        this.key = requireNonNullElse(options.idempotencyKey(), "");
+        this.caller = key.isEmpty() ? "" : options.caller();
         this.deadlineNanos = deadlineNanos;
     }
 

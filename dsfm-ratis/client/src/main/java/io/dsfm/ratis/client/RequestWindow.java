@@ -184,9 +184,7 @@ final class RequestWindow {
     void restart() {
         forEach(request -> {
             request.forgetProvisional();
-            if (request.inFlight) {
-                becomeUnknown(request);
-            }
+            onUnknown(request.requestNumber);
         });
         cursor = lowest;
     }

@@ -5,9 +5,7 @@ import io.dsfm.ratis.wire.SocketTransport;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Random;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -50,9 +48,7 @@ public final class ResultStream implements AutoCloseable {
         eventLoops = transport.eventLoops(1, "dsfm-stream");
         eventLoop = eventLoops.next();
         buffer = new StreamBuffer(options.from(), options.windowBytes());
-        long seed = new SecureRandom().nextLong();
-        subscriber = new StreamSubscriber(
-                transport, eventLoop, options, buffer, new Random(seed), previousChainDigest, onAvailable);
+        subscriber = new StreamSubscriber(transport, eventLoop, options, buffer, previousChainDigest, onAvailable);
     }
 
     /** Opens a stream. It connects in the background and reconnects as needed. */

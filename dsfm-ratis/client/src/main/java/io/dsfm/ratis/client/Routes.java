@@ -7,11 +7,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +114,7 @@ final class Routes {
     /** Returns the routes to an address, the most promising first; never empty. */
     synchronized List<Route> all(HostPort address, boolean withTunnels) {
         Target target = target(address);
-        List<Route> routes = direct(address, target);
+        List<Route> routes = new ArrayList<>(direct(address, target));
         if (target.isPinned) {
             return routes.subList(0, 1);
         }
@@ -130,19 +128,14 @@ final class Routes {
     }
 
     private List<Route> direct(HostPort address, Target target) {
-        Set<HostPort> dials = new LinkedHashSet<>();
-        Stream.of(target.alias, isOutside ? target.external : null, address, target.external)
+        // Outside the group's network, anything may listen at an address such as localhost:8101.
+        return Stream.of(target.alias, isOutside ? target.external : null, address, target.external)
                 .filter(Objects::nonNull)
-                .forEach(dials::add);
-        List<Route> routes = new ArrayList<>();
-        for (HostPort dial : dials) {
-            // Outside the group's network, anything may listen at an address such as localhost:8101.
-            routes.add(
-                    dial.equals(address)
-                            ? Route.direct(address)
-                            : new Route(address, dial, address, target.node, group, false));
-        }
-        return routes;
+                .distinct()
+                .map(dial -> dial.equals(address)
+                        ? Route.direct(address)
+                        : new Route(address, dial, address, target.node, group, false))
+                .toList();
     }
 
     /** The direct routes to other nodes that have not failed, those known to work first. */

@@ -70,16 +70,10 @@ final class SessionCloser {
 
     private void sendClose(@Nullable SessionOpened opened) {
         if (opened != null) {
-            leader.send(ClientFrame.newBuilder()
-                    .setKeepAlive(KeepAlive.newBuilder()
-                            .setClientId(opened.getClientId())
-                            .setSessionId(opened.getSessionId())
-                            .setLast(true))
-                    .build());
-            leader.send(ClientFrame.newBuilder()
-                    .setPing(Ping.newBuilder().setCorrelationId(LAST_PING))
-                    .build());
-            leader.flush();
+            KeepAlive.Builder last = ClientSession.keepAlive(opened).setLast(true);
+            leader.send(ClientFrame.newBuilder().setKeepAlive(last));
+            leader.sendAndFlush(
+                    ClientFrame.newBuilder().setPing(Ping.newBuilder().setCorrelationId(LAST_PING)));
         }
     }
 }

@@ -43,18 +43,10 @@ final class StreamEndpoints {
 
     void learn(Welcome welcome) {
         for (Member member : welcome.getMembersList()) {
-            learn(member.getClientAddress());
-        }
-    }
-
-    private void learn(String text) {
-        try {
-            HostPort address = HostPort.parse(text);
-            if (!addresses.contains(address) && addresses.size() < ADDRESSES_MAX) {
+            HostPort address = Routes.parse(member.getClientAddress());
+            if (address != null && !addresses.contains(address) && addresses.size() < ADDRESSES_MAX) {
                 addresses.add(address);
             }
-        } catch (IllegalArgumentException e) {
-            // skip a malformed address
         }
     }
 

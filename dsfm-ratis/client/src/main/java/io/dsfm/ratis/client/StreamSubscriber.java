@@ -17,6 +17,7 @@ import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: every result below {@code next} is buffered, consumed or filtered out. {@code chain} is the chain
  * digest at {@code next - 1}. Each subscription sends it, so a node with a different history is detected.
  */
-final class StreamSubscriber {
+final class StreamSubscriber implements NodeLink.Listener {
 
     private static final long TICK_MILLIS = 50;
     private static final long LONGEST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -87,7 +88,6 @@ final class StreamSubscriber {
             EventLoop eventLoop,
             StreamOptions options,
             StreamBuffer buffer,
-            Random random,
             @Nullable Long previousChainDigest,
             Runnable onAvailable) {
         this.transport = transport;
@@ -98,8 +98,8 @@ final class StreamSubscriber {
         this.onAvailable = onAvailable;
         this.endpoints = new StreamEndpoints(options.addresses());
         this.routes = new Routes(options.addresses());
-        this.backoff = new Backoff(random, LONGEST_WAIT_NANOS);
-        this.pin = new GroupPin(options.groupId(), new Listener());
+        this.backoff = new Backoff(new Random(new SecureRandom().nextLong()), LONGEST_WAIT_NANOS);
+        this.pin = new GroupPin(options.groupId());
         this.next = options.from();
         this.disconnectedNanos = ClientClock.nanos();
     }
@@ -140,12 +140,9 @@ final class StreamSubscriber {
         }
         long bytes = buffer.giveCredit();
         if (bytes > 0) {
-            open.send(ClientFrame.newBuilder()
-                    .setStreamCredit(StreamCredit.newBuilder()
-                            .setSubscriptionId(subscriptionId)
-                            .setCreditBytes(bytes))
-                    .build());
-            open.flush();
+            StreamCredit.Builder credit =
+                    StreamCredit.newBuilder().setSubscriptionId(subscriptionId).setCreditBytes(bytes);
+            open.sendAndFlush(ClientFrame.newBuilder().setStreamCredit(credit));
         }
     }
 
@@ -156,7 +153,7 @@ final class StreamSubscriber {
         atNanos = nowNanos;
         askedNanos = nowNanos;
         Route route = routes.next(endpoints.current(), transport.usesSockets(), nowNanos);
-        link = new NodeLink(transport, eventLoop, route, routes, options.group(), options.tls(), pin, nowNanos);
+        link = new NodeLink(transport, eventLoop, route, routes, options.group(), options.tls(), this, nowNanos);
     }
 
     private void onTimer() {
@@ -222,8 +219,7 @@ final class StreamSubscriber {
         if (chain != null) {
             subscribe.setPreviousChainDigest(chain);
         }
-        to.send(ClientFrame.newBuilder().setSubscribe(subscribe).build());
-        to.flush();
+        to.sendAndFlush(ClientFrame.newBuilder().setSubscribe(subscribe));
     }
 
     private void onLeader(Leader leader) {
@@ -282,25 +278,21 @@ final class StreamSubscriber {
     }
 
     private void onEnded(NodeLink from, StreamEnded ended) {
+        long oldest = ended.getOldestSequence();
         switch (ended.getReason()) {
             case STREAM_TOO_OLD -> {
-                endpoints.onTruncated(ended.getOldestSequence());
+                endpoints.onTruncated(oldest);
                 if (endpoints.areAllTruncated()) {
                     end(Reason.TOO_OLD, endpoints.oldestSequence(), ended.getDetail());
                 } else {
                     leave(from, endpoints.advance());
-                    from.close("no longer retains these results: oldestSequence=" + ended.getOldestSequence());
+                    from.close("no longer retains these results: oldestSequence=" + oldest);
                 }
             }
-            case STREAM_TOO_SLOW -> end(Reason.TOO_SLOW, ended.getOldestSequence(), ended.getDetail());
-            case STREAM_CONTRADICTED -> end(Reason.CONTRADICTED, ended.getOldestSequence(), ended.getDetail());
+            case STREAM_TOO_SLOW -> end(Reason.TOO_SLOW, oldest, ended.getDetail());
+            case STREAM_CONTRADICTED -> end(Reason.CONTRADICTED, oldest, ended.getDetail());
             case STREAM_TOO_MANY -> from.close(ended.getDetail());
-            default ->
-                end(
-                        Reason.REFUSED,
-                        ended.getOldestSequence(),
-                        ended.getDetail(),
-                        Refusals.right(ended.getMissingRight()));
+            default -> end(Reason.REFUSED, oldest, ended.getDetail(), Refusals.right(ended.getMissingRight()));
         }
     }
 
@@ -311,9 +303,8 @@ final class StreamSubscriber {
     private void end(Reason reason, long oldestSequence, String detail, @Nullable Right missing) {
         isClosed = true;
         buffer.end(new StreamEndedException(reason, next, oldestSequence, detail, missing));
-        NodeLink open = link;
-        if (open != null) {
-            open.close(detail);
+        if (link != null) {
+            link.close(detail);
         }
         if (ticks != null) {
             ticks.cancel(false); // the event loop may be shared
@@ -342,60 +333,57 @@ final class StreamSubscriber {
         }
     }
 
-    private final class Listener implements NodeLink.Listener {
+    @Override
+    public void onFrame(NodeLink from, NodeFrame frame) {
+        if (!pin.admits(from, frame) || from != link) {
+            return;
+        }
+        switch (frame.getKindCase()) {
+            case WELCOME -> onWelcome(from, frame.getWelcome());
+            case LEADER_CHANGED -> onLeader(frame.getLeaderChanged().getLeader());
+            case SUBSCRIBED -> {
+                if (frame.getSubscribed().getSubscriptionId() == subscriptionId) {
+                    onSubscribed(from, frame.getSubscribed());
+                }
+            }
+            case STREAM_RESULTS -> {
+                if (frame.getStreamResults().getSubscriptionId() == subscriptionId && isSubscribed) {
+                    onResults(from, frame.getStreamResults());
+                }
+            }
+            case STREAM_ENDED -> {
+                if (frame.getStreamEnded().getSubscriptionId() == subscriptionId) {
+                    onEnded(from, frame.getStreamEnded());
+                }
+            }
+            default -> {
+                // not for this subscription
+            }
+        }
+    }
 
-        @Override
-        public void onFrame(NodeLink from, NodeFrame frame) {
-            if (from != link) {
+    @Override
+    public void onReadComplete(NodeLink from) {
+        onAvailable.run();
+    }
+
+    @Override
+    public void onClosed(NodeLink from, String reason) {
+        if (from == link) {
+            lastFailure = from.address() + " " + from.route().explain(reason);
+            if (from.welcome() == null
+                    && routes.hasUntried(from.address(), transport.usesSockets(), ClientClock.nanos())) {
+                leave(from, false);
                 return;
             }
-            switch (frame.getKindCase()) {
-                case WELCOME -> onWelcome(from, frame.getWelcome());
-                case LEADER_CHANGED -> onLeader(frame.getLeaderChanged().getLeader());
-                case SUBSCRIBED -> {
-                    if (frame.getSubscribed().getSubscriptionId() == subscriptionId) {
-                        onSubscribed(from, frame.getSubscribed());
-                    }
-                }
-                case STREAM_RESULTS -> {
-                    if (frame.getStreamResults().getSubscriptionId() == subscriptionId && isSubscribed) {
-                        onResults(from, frame.getStreamResults());
-                    }
-                }
-                case STREAM_ENDED -> {
-                    if (frame.getStreamEnded().getSubscriptionId() == subscriptionId) {
-                        onEnded(from, frame.getStreamEnded());
-                    }
-                }
-                default -> {
-                    // not for this subscription
-                }
+            endpoints.onFailed();
+            if (from.isForeign() && endpoints.onForeign()) {
+                end(Reason.CONTRADICTED, 0, "no node of the group is left: " + lastFailure);
             }
-        }
-
-        @Override
-        public void onReadComplete(NodeLink from) {
-            onAvailable.run();
-        }
-
-        @Override
-        public void onClosed(NodeLink from, String reason) {
-            if (from == link) {
-                lastFailure = from.address() + " " + from.route().explain(reason);
-                if (from.welcome() == null
-                        && routes.hasUntried(from.address(), transport.usesSockets(), ClientClock.nanos())) {
-                    leave(from, false);
-                    return;
-                }
-                endpoints.onFailed();
-                if (from.isForeign() && endpoints.onForeign()) {
-                    end(Reason.CONTRADICTED, 0, "no node of the group is left: " + lastFailure);
-                }
-                if (endpoints.areAllTruncated()) {
-                    end(Reason.TOO_OLD, endpoints.oldestSequence(), "no other node is reachable: " + lastFailure);
-                }
-                leave(from, endpoints.advance());
+            if (endpoints.areAllTruncated()) {
+                end(Reason.TOO_OLD, endpoints.oldestSequence(), "no other node is reachable: " + lastFailure);
             }
+            leave(from, endpoints.advance());
         }
     }
 }

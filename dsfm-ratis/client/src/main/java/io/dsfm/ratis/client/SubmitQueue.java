@@ -77,13 +77,6 @@ final class SubmitQueue {
         return previous == null;
     }
 
-    /** Why the queue has stopped accepting requests; null unless it has. */
-    @Nullable
-    GroupClientException ended() {
-        Supplier<GroupClientException> reason = ended;
-        return reason == null ? null : reason.get();
-    }
-
     /** Takes the requests that are queued now, oldest first. */
     void drain(Consumer<Request> taker) {
         Request request = reverse(newest.getAndSet(null));

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.SequenceInputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.util.Arrays;
 
 /**
@@ -34,10 +35,11 @@ public final class EncodedText {
      * @param fallback the encoding to use if none is detected
      */
     public static BufferedReader reader(InputStream in, Charset fallback) throws IOException {
-        return reader(in, fallback, false);
+        return reader(in, fallback, CodingErrorAction.REPLACE);
     }
 
-    private static BufferedReader reader(InputStream in, Charset fallback, boolean isStrict) throws IOException {
+    private static BufferedReader reader(InputStream in, Charset fallback, CodingErrorAction onError)
+            throws IOException {
         byte[] head = new byte[HEAD_BYTES];
         int length = 0;
         for (int next = 0; length < HEAD_BYTES && next != '\n' && (next = in.read()) >= 0; ) {
@@ -45,16 +47,13 @@ public final class EncodedText {
         }
         Form form = form(Arrays.copyOf(head, length), fallback);
         InputStream begin = new ByteArrayInputStream(head, form.markBytes, length - form.markBytes);
-        InputStream all = new SequenceInputStream(begin, in);
-        return new BufferedReader(
-                isStrict
-                        ? new InputStreamReader(all, form.charset.newDecoder())
-                        : new InputStreamReader(all, form.charset));
+        var decoder = form.charset.newDecoder().onMalformedInput(onError).onUnmappableCharacter(onError);
+        return new BufferedReader(new InputStreamReader(new SequenceInputStream(begin, in), decoder));
     }
 
     /** Like {@link #reader(InputStream, Charset)}, but reading fails on malformed input. */
     public static BufferedReader strictReader(InputStream in, Charset fallback) throws IOException {
-        return reader(in, fallback, true);
+        return reader(in, fallback, CodingErrorAction.REPORT);
     }
 
     /** Returns the encoding of a whole file that starts with a byte order mark or an ASCII character. */

@@ -87,7 +87,7 @@ public final class NodeConfigReader {
         YamlProblems problems = new YamlProblems(file.toString(), yaml);
         YamlValues outside =
                 new YamlValues(new Overrides(overrides.environment(), values, overrides.needsNode()), problems);
-        return read(document, file, overrides.needsNode(), problems, outside);
+        return read(document, file, overrides.needsNode(), outside);
     }
 
     /**
@@ -103,7 +103,7 @@ public final class NodeConfigReader {
     public static NodeConfig parse(String yaml, Path file, Overrides overrides) throws ConfigException {
         YamlProblems problems = new YamlProblems(file.toString(), yaml);
         YamlValues outside = new YamlValues(overrides, problems);
-        return read(YamlFile.compose(yaml, file), file, overrides.needsNode(), problems, outside);
+        return read(YamlFile.compose(yaml, file), file, overrides.needsNode(), outside);
     }
 
     /**
@@ -114,13 +114,12 @@ public final class NodeConfigReader {
     public static NodeConfig of(Map<String, String> values) throws ConfigException {
         YamlProblems problems = new YamlProblems(ConfigValues.SOURCE, "");
         YamlValues outside = new YamlValues(Overrides.NONE, problems);
-        return read(ConfigValues.compose(values, outside), Path.of(ConfigValues.SOURCE), true, problems, outside);
+        return read(ConfigValues.compose(values, outside), Path.of(ConfigValues.SOURCE), true, outside);
     }
 
-    private static NodeConfig read(
-            @Nullable Node document, Path file, boolean needsNode, YamlProblems problems, YamlValues outside)
+    private static NodeConfig read(@Nullable Node document, Path file, boolean needsNode, YamlValues outside)
             throws ConfigException {
-        YamlSection root = new YamlSection("", document, problems, outside);
+        YamlSection root = new YamlSection("", document, outside);
 
         String group = root.text("group", NAME, NAME_RULE);
         boolean isNamed = needsNode || root.has("node");
@@ -157,30 +156,30 @@ public final class NodeConfigReader {
         if (full == 0 && instances != null && !instances.isEmpty()) {
             root.reject("variants", "only shadows", "at least one instance without role: shadow");
         }
-        Arbitration arbiter = arbiter(root.section("arbiter"), full);
+        Arbitration arbiter = root.section("arbiter").read(section -> arbiter(section, full));
         Bootstrap bootstrap = root.choice("bootstrap", Bootstrap.AUTO);
-        Timeouts timeouts = timeouts(root.section("timeouts"));
-        Threads threads = threads(root.section("threads"));
-        Limits limits = limits(root.section("limits"));
-        Snapshots snapshots = snapshots(root.section("snapshots"));
-        SessionLimits sessions = sessions(root.section("sessions"), Idempotency.read(root.section("idempotency")));
-        Stream stream = stream(root.section("stream"));
+        Timeouts timeouts = root.section("timeouts").read(NodeConfigReader::timeouts);
+        Threads threads =
+                root.section("threads").read(section -> new Threads(section.choice("idle", Threads.DEFAULT.idle())));
+        Limits limits = root.section("limits").read(NodeConfigReader::limits);
+        Snapshots snapshots = root.section("snapshots").read(NodeConfigReader::snapshots);
+        SessionLimits sessions = root.section("sessions")
+                .read(section -> sessions(section, Idempotency.read(root.section("idempotency"))));
+        Stream stream = root.section("stream").read(NodeConfigReader::stream);
         List<Permission> permissions = PermissionReader.read(root);
         Tls tls = tls(root.sectionIfGiven("tls"), PermissionReader.select(permissions, false), paths);
         network = PermissionReader.readCallers(root, network, permissions, paths);
         root.end();
         outside.end();
 
-        problems.throwIfAny();
+        outside.problems.throwIfAny();
         return new NodeConfig(
                 Objects.requireNonNull(group),
                 Objects.requireNonNull(node),
                 Objects.requireNonNull(dataDirectory),
                 members,
                 Objects.requireNonNull(application),
-                Objects.requireNonNull(instances).stream()
-                        .map(InstanceProfile::variant)
-                        .toList(),
+                NodeConfigCopy.variantsOf(Objects.requireNonNull(instances)),
                 release,
                 arbiter,
                 timeouts,
@@ -220,9 +219,6 @@ public final class NodeConfigReader {
     private static List<Member> members(YamlSection root, Set<String> nodes, Map<String, HostPort> external) {
         List<YamlSection> sections = root.sections(
                 "members", MAX_MEMBERS, "a list of 1 to 9 nodes, each with node, raft-address and client-address");
-        if (sections == null) {
-            return List.of();
-        }
         List<Member> members = new ArrayList<>();
 
         Set<HostPort> addresses = new HashSet<>();
@@ -278,13 +274,11 @@ public final class NodeConfigReader {
             section.reject(
                     "policy", policy, "agree:N with N at most the number of full instances, which is " + instances);
         }
-        Arbitration arbiter = new Arbitration(
+        return new Arbitration(
                 policy,
                 section.choice("dispute", defaults.dispute()),
                 section.duration("stall", Duration.ofMillis(100), Duration.ofHours(1), defaults.stall()),
                 (int) section.count("digest-interval", 1, 1_000_000_000, defaults.digestInterval()));
-        section.end();
-        return arbiter;
     }
 
     private static Timeouts timeouts(YamlSection section) {
@@ -299,7 +293,7 @@ public final class NodeConfigReader {
                     DurationText.format(electionMax),
                     "more than timeouts.election-min, which is " + DurationText.format(electionMin));
         }
-        Timeouts timeouts = new Timeouts(
+        return new Timeouts(
                 electionMin,
                 electionMax,
                 section.duration("handshake", Duration.ofMillis(100), Duration.ofSeconds(60), defaults.handshake()),
@@ -308,14 +302,6 @@ public final class NodeConfigReader {
                 section.duration(
                         "replication-pause", Duration.ZERO, Duration.ofSeconds(1), defaults.replicationPause()),
                 section.duration("flush-pause", Duration.ZERO, Duration.ofSeconds(1), defaults.flushPause()));
-        section.end();
-        return timeouts;
-    }
-
-    private static Threads threads(YamlSection section) {
-        Threads threads = new Threads(section.choice("idle", Threads.DEFAULT.idle()));
-        section.end();
-        return threads;
     }
 
     private static Limits limits(YamlSection section) {
@@ -331,7 +317,7 @@ public final class NodeConfigReader {
                     "at least limits.input-bytes + 1KiB, which is "
                             + SizeText.format(inputBytes + Limits.ENTRY_OVERHEAD_BYTES));
         }
-        Limits limits = new Limits(
+        return new Limits(
                 inputBytes,
                 outputBytes,
                 entryBytes,
@@ -341,31 +327,25 @@ public final class NodeConfigReader {
                 (int) section.count("queued-inputs", 1 << 10, 1 << 20, defaults.queuedInputs()),
                 (int) section.count("connections", 1, 100_000, defaults.connections()),
                 (int) section.size("connection-bytes", 64 << 10, 1 << 30, defaults.connectionBytes()));
-        section.end();
-        return limits;
     }
 
     private static Snapshots snapshots(YamlSection section) {
         Snapshots defaults = Snapshots.DEFAULT;
-        Snapshots snapshots = new Snapshots(
+        return new Snapshots(
                 section.count("every-entries", 100, 1_000_000_000, defaults.everyEntries()),
                 section.size("every-bytes", 1 << 20, 1L << 40, defaults.everyBytes()),
                 (int) section.count("kept", 1, 100, defaults.kept()),
                 (int) section.size("segment-bytes", 64 << 10, 1 << 30, defaults.segmentBytes()));
-        section.end();
-        return snapshots;
     }
 
     private static SessionLimits sessions(YamlSection section, Idempotency idempotency) {
         SessionLimits defaults = SessionLimits.DEFAULT;
-        SessionLimits sessions = new SessionLimits(
+        return new SessionLimits(
                 section.duration("timeout", Duration.ofSeconds(1), Duration.ofDays(30), defaults.timeout()),
                 (int) section.count("sessions", 1, 1_000_000, defaults.sessions()),
                 (int) section.count("answers-kept", 1, 65_536, defaults.answersKept()),
                 (int) section.size("answer-bytes-kept", 1 << 10, 1 << 30, defaults.answerBytesKept()),
                 idempotency);
-        section.end();
-        return sessions;
     }
 
     private static Stream stream(YamlSection section) {
@@ -374,13 +354,11 @@ public final class NodeConfigReader {
         if (section.isValid() && diskBytes > 0 && diskBytes < 1 << 20) {
             section.reject("disk-bytes", SizeText.format(diskBytes), "0B to keep nothing on disk, or 1MiB to 16TiB");
         }
-        Stream stream = new Stream(
+        return new Stream(
                 (int) section.count("memory-results", 16, 1 << 24, defaults.memoryResults()),
                 section.size("memory-bytes", 64 << 10, 64L << 30, defaults.memoryBytes()),
                 section.count("disk-results", 16, 1_000_000_000_000_000L, defaults.diskResults()),
                 diskBytes,
                 section.duration("stall", Duration.ofMillis(100), Duration.ofHours(1), defaults.stall()));
-        section.end();
-        return stream;
     }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,11 +41,7 @@ public final class NodeConfigWriter {
         lines.add("node", quoted(config.node()));
         lines.add("data-directory", quoted(config.dataDirectory().toString()));
         lines.add("application", quoted(config.application()));
-        lines.add(
-                "variants",
-                config.instances().stream()
-                        .map(NodeConfigWriter::instance)
-                        .collect(Collectors.joining(", ", "[", "]")));
+        lines.add("variants", list(config.instances(), NodeConfigWriter::instance));
         lines.add("release", name(config.release()));
         if (config.network().deploy()) {
             lines.add("deploy", "on");
@@ -99,10 +96,10 @@ public final class NodeConfigWriter {
             parts.add("java: " + quoted(process.java().toString()));
         }
         if (!process.options().isEmpty()) {
-            parts.add("options: " + list(process.options()));
+            parts.add("options: " + list(process.options(), NodeConfigWriter::quoted));
         }
         if (!process.command().isEmpty()) {
-            parts.add("command: " + list(process.command()));
+            parts.add("command: " + list(process.command(), NodeConfigWriter::quoted));
         }
         if (process.replaceAtPercent() != ProcessOptions.NEVER) {
             parts.add("replace-at: " + process.replaceAtPercent() + "%");
@@ -110,8 +107,8 @@ public final class NodeConfigWriter {
         return "{" + String.join(", ", parts) + "}";
     }
 
-    private static String list(List<String> texts) {
-        return texts.stream().map(NodeConfigWriter::quoted).collect(Collectors.joining(", ", "[", "]"));
+    private static <T> String list(List<T> items, Function<T, String> format) {
+        return items.stream().map(format).collect(Collectors.joining(", ", "[", "]"));
     }
 
     private static String map(Map<String, String> texts) {

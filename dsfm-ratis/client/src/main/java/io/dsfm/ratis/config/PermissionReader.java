@@ -38,9 +38,8 @@ final class PermissionReader {
             return List.of();
         }
 
-        List<YamlSection> sections = root.sections(KEY, PERMISSIONS_MAX, ACCEPTED);
         List<Permission> permissions = new ArrayList<>();
-        for (YamlSection section : sections == null ? List.<YamlSection>of() : sections) {
+        for (YamlSection section : root.sections(KEY, PERMISSIONS_MAX, ACCEPTED)) {
             String name = section.text("name", NAME, NAME_RULE);
             Set<Right> may = rights(section);
             List<String> methods = section.isGiven("methods") || section.has("methods")

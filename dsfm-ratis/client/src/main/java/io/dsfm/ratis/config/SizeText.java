@@ -1,5 +1,6 @@
 package io.dsfm.ratis.config;
 
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ public final class SizeText {
     /** Returned by {@link #parse} for malformed text. */
     public static final long NONE = -1;
 
+    private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Pattern FORM = Pattern.compile("([0-9]{1,18}) ?(B|KiB|MiB|GiB|TiB)?");
 
     private SizeText() {}
@@ -38,13 +40,6 @@ public final class SizeText {
     }
 
     private static long unitBytes(@Nullable String unit) {
-        return switch (unit == null ? "B" : unit) {
-            case "B" -> 1L;
-            case "KiB" -> 1L << 10;
-            case "MiB" -> 1L << 20;
-            case "GiB" -> 1L << 30;
-            case "TiB" -> 1L << 40;
-            default -> throw new IllegalArgumentException("unknown size unit: unit=" + unit);
-        };
+        return unit == null ? 1 : 1L << (10 * UNITS.indexOf(unit));
     }
 }

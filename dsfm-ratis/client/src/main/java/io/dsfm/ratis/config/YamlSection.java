@@ -1,5 +1,7 @@
 package io.dsfm.ratis.config;
 
+import static java.util.Objects.requireNonNullElse;
+
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.common.FlowStyle;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
@@ -42,15 +42,13 @@ final class YamlSection {
     private boolean valid = true;
 
     /** Wraps {@code node}, which should be a mapping; null means an empty mapping. */
-    YamlSection(String path, @Nullable Node node, YamlProblems problems, YamlValues outside) {
+    YamlSection(String path, @Nullable Node node, YamlValues outside) {
         this.outside = outside;
         this.path = path;
-        this.problems = problems;
+        this.problems = outside.problems;
         this.origin = node;
         if (node instanceof MappingNode mapping) {
-            for (NodeTuple tuple : mapping.getValue()) {
-                addKey(tuple);
-            }
+            mapping.getValue().forEach(entry -> addKey(entry.getKeyNode(), entry.getValueNode()));
         } else if (node != null && !isNull(node)) {
             report(node, "", "found " + YamlProblems.describe(node), "a mapping, such as 'key: value'");
         }
@@ -73,19 +71,15 @@ final class YamlSection {
         }
     }
 
-    private void addKey(NodeTuple tuple) {
-        if (!(tuple.getKeyNode() instanceof ScalarNode scalar)) {
-            report(
-                    tuple.getKeyNode(),
-                    "",
-                    "a key is " + YamlProblems.describe(tuple.getKeyNode()),
-                    "a string as the key");
+    private void addKey(Node name, Node value) {
+        if (!(name instanceof ScalarNode scalar)) {
+            report(name, "", "a key is " + YamlProblems.describe(name), "a string as the key");
             return;
         }
         String key = scalar.getValue();
         Node earlier = keys.putIfAbsent(key, scalar);
         if (earlier == null) {
-            values.put(key, tuple.getValueNode());
+            values.put(key, value);
         } else {
             report(scalar, key, "duplicate key, first on line " + YamlProblems.line(earlier), "each key once");
         }
@@ -99,15 +93,12 @@ final class YamlSection {
     /** Reads a required string. Records a problem and returns null if it is missing or does not match {@code form}. */
     @Nullable
     String text(String key, Pattern form, String accepted) {
-        Node node = required(key, accepted);
-        return node == null ? null : matching(node, key, form, accepted);
+        return matching(required(key, accepted), key, form, accepted);
     }
 
     /** Reads an optional string. Returns {@code fallback} if it is missing or invalid. */
     String text(String key, Pattern form, String accepted, String fallback) {
-        Node node = optional(key);
-        String text = node == null ? null : matching(node, key, form, accepted);
-        return text == null ? fallback : text;
+        return requireNonNullElse(matching(optional(key), key, form, accepted), fallback);
     }
 
     /**
@@ -132,7 +123,7 @@ final class YamlSection {
             Node node = nodes.get(i);
             String place = key + "[" + i + "]";
             if (node instanceof MappingNode mapping && !mapping.getValue().isEmpty()) {
-                add(items, ofSection.apply(new YamlSection(path + place + ".", node, problems, outside)));
+                add(items, ofSection.apply(new YamlSection(path + place + ".", node, outside)));
             } else {
                 String text = matching(node, place, form, accepted);
                 add(items, text == null ? null : ofText.apply(text));
@@ -184,19 +175,14 @@ final class YamlSection {
     @Nullable
     HostPort address(String key) {
         String accepted = "host:port or [ipv6]:port with a port from 1 to 65535, such as db1.example.org:7001";
-        Node node = required(key, accepted);
-        String text = node == null ? null : scalar(node, key, accepted);
-        try {
-            // The JDK would report such a host as unknown, and only once another node dials it.
-            if (text != null && OddCharacters.indexIn(text) >= 0) {
-                report(node, key, "found '" + text + "'", accepted);
+        return parsed(required(key, accepted), key, accepted, text -> {
+            try {
+                // The JDK would report a host with an odd character as unknown, and only once another node dials it.
+                return OddCharacters.indexIn(text) < 0 ? HostPort.parse(text) : null;
+            } catch (IllegalArgumentException e) {
                 return null;
             }
-            return text == null ? null : HostPort.parse(text);
-        } catch (IllegalArgumentException e) {
-            report(node, key, "found '" + text + "'", accepted);
-            return null;
-        }
+        });
     }
 
     /** Whether the value was given on the command line or to a builder. */
@@ -240,47 +226,30 @@ final class YamlSection {
     Duration duration(String key, Duration least, Duration most, Duration fallback) {
         String accepted = "a duration from " + DurationText.format(least) + " to " + DurationText.format(most)
                 + ", with a unit, such as " + DurationText.format(fallback);
-        Node node = optional(key);
-        String text = node == null ? null : scalar(node, key, accepted);
-        if (text == null) {
-            return fallback;
-        }
-        Duration duration = DurationText.parse(text);
-        if (duration == null || duration.compareTo(least) < 0 || duration.compareTo(most) > 0) {
-            report(node, key, "found '" + text + "'", accepted);
-            return fallback;
-        }
-        return duration;
+        return requireNonNullElse(within(key, least, most, accepted, DurationText::parse), fallback);
     }
 
     /** Reads a size in bytes within inclusive bounds. */
     long size(String key, long least, long most, long fallback) {
         String accepted = "a size from " + SizeText.format(least) + " to " + SizeText.format(most)
                 + ", in bytes or with a unit (KiB, MiB, GiB), such as " + SizeText.format(fallback);
-        Node node = optional(key);
-        String text = node == null ? null : scalar(node, key, accepted);
-        return text == null ? fallback : within(node, key, text, SizeText.parse(text), least, most, fallback, accepted);
+        return requireNonNullElse(within(key, least, most, accepted, SizeText::parse), fallback);
     }
 
     /** Reads an integer within inclusive bounds. */
     long count(String key, long least, long most, long fallback) {
         String accepted = "an integer from " + least + " to " + most + ", such as " + fallback;
-        Node node = optional(key);
-        String text = node == null ? null : scalar(node, key, accepted);
-        if (text == null) {
-            return fallback;
-        }
-        long number = text.matches("[0-9]{1,18}") ? Long.parseLong(text) : Long.MIN_VALUE;
-        return within(node, key, text, number, least, most, fallback, accepted);
+        Long count =
+                within(key, least, most, accepted, text -> text.matches("[0-9]{1,18}") ? Long.valueOf(text) : null);
+        return requireNonNullElse(count, fallback);
     }
 
-    private long within(
-            Node node, String key, String text, long number, long least, long most, long fallback, String accepted) {
-        if (number < least || number > most) {
-            report(node, key, "found '" + text + "'", accepted);
-            return fallback;
-        }
-        return number;
+    private <T extends Comparable<T>> @Nullable T within(
+            String key, T least, T most, String accepted, Function<String, @Nullable T> parser) {
+        return parsed(optional(key), key, accepted, text -> {
+            T value = parser.apply(text);
+            return value == null || value.compareTo(least) < 0 || value.compareTo(most) > 0 ? null : value;
+        });
     }
 
     /** Whether the value is exactly this string. */
@@ -293,14 +262,14 @@ final class YamlSection {
         if (!(optional(key) instanceof ScalarNode scalar)) {
             return section(key);
         }
-        YamlSection section = new YamlSection(path + key + ".", null, problems, outside);
+        YamlSection section = new YamlSection(path + key + ".", null, outside);
         section.values.putIfAbsent(shorthand, scalar);
         return section;
     }
 
     /** Returns the section under {@code key}, or an empty section if the key is absent. */
     YamlSection section(String key) {
-        return new YamlSection(path + key + ".", optional(key), problems, outside);
+        return new YamlSection(path + key + ".", optional(key), outside);
     }
 
     /**
@@ -308,21 +277,24 @@ final class YamlSection {
      */
     @Nullable
     YamlSection sectionIfGiven(String key) {
-        return isGiven(key) ? new YamlSection(path + key + ".", values.get(key), problems, outside) : null;
+        return isGiven(key) ? new YamlSection(path + key + ".", values.get(key), outside) : null;
     }
 
-    /** Reads a required list of sections. Records a problem and returns null if it is missing or too long. */
-    @Nullable
+    /** Reads a required list of sections. Records a problem and returns none if it is missing or too long. */
     List<YamlSection> sections(String key, int most, String accepted) {
-        List<Node> nodes = nodes(key, most, accepted);
-        if (nodes == null) {
-            return null;
-        }
+        List<Node> nodes = requireNonNullElse(nodes(key, most, accepted), List.of());
         List<YamlSection> sections = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
-            sections.add(new YamlSection(path + key + "[" + i + "].", nodes.get(i), problems, outside));
+            sections.add(new YamlSection(path + key + "[" + i + "].", nodes.get(i), outside));
         }
         return sections;
+    }
+
+    /** Reads the whole section, and then calls {@link #end}. */
+    <T> T read(Function<YamlSection, T> reader) {
+        T value = reader.apply(this);
+        end();
+        return value;
     }
 
     /** Reports every key that was never read as unknown. */
@@ -366,12 +338,9 @@ final class YamlSection {
         List<Node> items = new ArrayList<>();
         for (int i = 0; i < sequence.getValue().size(); i++) {
             String place = path + key + "[" + i + "]";
-            add(
-                    items,
-                    outside.expand(
-                            Objects.requireNonNullElse(
-                                    outside.take(place), sequence.getValue().get(i)),
-                            place));
+            Node item =
+                    requireNonNullElse(outside.take(place), sequence.getValue().get(i));
+            add(items, outside.expand(item, place));
         }
         return items;
     }
@@ -390,13 +359,19 @@ final class YamlSection {
         return node;
     }
 
-    private @Nullable String matching(Node node, String key, Pattern form, String accepted) {
-        String text = scalar(node, key, accepted);
-        if (text != null && !form.matcher(text).matches()) {
+    private @Nullable String matching(@Nullable Node node, String key, Pattern form, String accepted) {
+        return parsed(node, key, accepted, text -> form.matcher(text).matches() ? text : null);
+    }
+
+    /** Returns null if the node is absent or invalid. The parser returns null for invalid text, which is reported. */
+    private <T> @Nullable T parsed(
+            @Nullable Node node, String key, String accepted, Function<String, @Nullable T> parser) {
+        String text = node == null ? null : scalar(node, key, accepted);
+        T value = text == null ? null : parser.apply(text);
+        if (text != null && value == null) {
             report(node, key, "found '" + text + "'", accepted);
-            return null;
         }
-        return text;
+        return value;
     }
 
     /** Returns the value exactly as written, so that a name may look like a number. */

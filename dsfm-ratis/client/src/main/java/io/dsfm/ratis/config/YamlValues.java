@@ -23,7 +23,7 @@ final class YamlValues {
     static final String COMMAND_LINE = "command line";
 
     private final Map<String, String> environment;
-    private final YamlProblems problems;
+    final YamlProblems problems;
     /** The replacements that no section has taken yet, by full key. */
     private final Map<String, Node> pending = new TreeMap<>();
     /** The nodes that must not be expanded again. */
@@ -73,13 +73,8 @@ final class YamlValues {
             if (text.equals(scalar.getValue())) {
                 return node;
             }
-            Node expanded = new ScalarNode(
-                    text.isEmpty() ? Tag.NULL : Tag.STR,
-                    true,
-                    text,
-                    ScalarStyle.PLAIN,
-                    node.getStartMark(),
-                    node.getEndMark());
+            Tag tag = text.isEmpty() ? Tag.NULL : Tag.STR;
+            Node expanded = new ScalarNode(tag, true, text, ScalarStyle.PLAIN, node.getStartMark(), node.getEndMark());
             literals.add(expanded);
             return expanded;
         } catch (IllegalArgumentException e) {

@@ -89,12 +89,7 @@ public final class ResultCodec {
     }
 
     /** Fills in the length and checksum. */
-    static byte[] seal(byte[] record) {
-        seal(record, record.length);
-        return record;
-    }
-
-    private static void seal(byte[] record, int sizeBytes) {
+    static void seal(byte[] record, int sizeBytes) {
         INTS.set(record, 0, sizeBytes - PREFIX_BYTES);
         INTS.set(record, Integer.BYTES, crc(record, sizeBytes));
     }

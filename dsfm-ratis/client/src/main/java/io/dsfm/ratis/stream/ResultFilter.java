@@ -72,6 +72,7 @@ public record ResultFilter(Set<Long> clients, Set<Integer> eventTypes) {
             }
             at += eventBytes;
         }
-        return ResultCodec.seal(out.array());
+        ResultCodec.seal(out.array(), out.capacity());
+        return out.array();
     }
 }

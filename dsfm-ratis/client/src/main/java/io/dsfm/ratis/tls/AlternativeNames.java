@@ -53,12 +53,8 @@ final class AlternativeNames {
         Set<String> names = uris.isEmpty() ? Set.copyOf(hosts(certificate)) : uris;
         // A CA may not validate DNS names, so make sure that a DNS name cannot pose as a URI.
         Pattern form = uris.isEmpty() ? HOST : VISIBLE;
-        return names.size() == 1
-                ? names.stream()
-                        .filter(name -> form.matcher(name).matches())
-                        .findFirst()
-                        .orElse(null)
-                : null;
+        String name = names.size() == 1 ? names.iterator().next() : "";
+        return form.matcher(name).matches() ? name : null;
     }
 
     /** Whether the certificate passes host name verification for {@code host}. */

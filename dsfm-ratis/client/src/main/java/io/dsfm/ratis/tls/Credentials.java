@@ -41,13 +41,10 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
         X509Certificate leaf = chain.stream()
                 .filter(candidate -> isPair(candidate, ofChain))
                 .findFirst()
-                .orElse(null);
-        if (leaf == null) {
-            throw key.wrong(
-                    "whose key does not match the certificate in " + certificate.path() + " (" + name(chain.get(0))
-                            + ")",
-                    "the key of the certificate in '" + certificate.key() + "'");
-        }
+                .orElseThrow(() -> key.wrong(
+                        "whose key does not match the certificate in " + certificate.path() + " (" + name(chain.get(0))
+                                + ")",
+                        "the key of the certificate in '" + certificate.key() + "'"));
         Credentials loaded = new Credentials(ordered(leaf, chain), ofChain);
         try {
             loaded.own().checkValidity();

@@ -22,7 +22,7 @@ record NodeContexts(
                 Validity.of(own.chain(), trust.certificates(), isRequired),
                 ClientTls.build(SslContextBuilder.forClient()
                         .keyManager(own.key(), own.chain())
-                        .trustManager(trust.factory())
+                        .trustManager(trust.manager())
                         .endpointIdentificationAlgorithm(null)), // the node's URI is verified instead of its host
                 server(own, trust, ClientAuth.REQUIRE),
                 server(own, trust, isRequired ? ClientAuth.REQUIRE : ClientAuth.NONE));
@@ -30,7 +30,7 @@ record NodeContexts(
 
     private static SslContext server(Credentials own, Trust trust, ClientAuth clients) {
         return ClientTls.build(SslContextBuilder.forServer(own.key(), own.chain())
-                .trustManager(trust.factory())
+                .trustManager(trust.manager())
                 .clientAuth(clients));
     }
 }

@@ -88,15 +88,7 @@ public final class NodeTls {
     /** Separate from {@link #clientHandshakes}, so that nodes do not queue behind thousands of clients. */
     private final Executor nodeHandshakes = thread("dsfm-tls-nodes");
 
-    NodeTls(String group, Credentials own, Trust trust, NodeConfig.ClientCertificates clientCertificates) {
-        this(
-                node -> AlternativeNames.ofNode(group, node),
-                NodeContexts.of(own, trust, clientCertificates),
-                null,
-                List.of());
-    }
-
-    private NodeTls(
+    NodeTls(
             UnaryOperator<String> identities,
             NodeContexts first,
             @Nullable TlsFiles<NodeContexts> files,
@@ -109,15 +101,13 @@ public final class NodeTls {
 
     /** A single thread that exits when idle. The number of connections bounds its queue. */
     private static Executor thread(String name) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                1,
+        return new ThreadPoolExecutor(
+                0,
                 1,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 new DefaultThreadFactory(name, true));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
     }
 
     /**
@@ -237,7 +227,7 @@ public final class NodeTls {
         NodeContexts now = contexts.get();
         return new ClientTls(ClientTls.build(SslContextBuilder.forClient()
                 .keyManager(now.own().key(), now.own().chain())
-                .trustManager(now.trust().factory())
+                .trustManager(now.trust().manager())
                 .endpointIdentificationAlgorithm(null)));
     }
 
@@ -252,25 +242,22 @@ public final class NodeTls {
      * @param refusal creates the reply for a peer that connects without TLS
      */
     public void accepting(Channel channel, Function<ChannelHandlerContext, ByteBuf> refusal) {
-        add(
-                channel,
-                "the Raft port",
-                ALL_OR_NONE,
-                refusal,
-                limited(contexts.get().fromNodes().newHandler(channel.alloc(), nodeHandshakes), PEER_HANDSHAKE));
+        SslHandler handler =
+                limited(contexts.get().fromNodes().newHandler(channel.alloc(), nodeHandshakes), PEER_HANDSHAKE);
+        channel.pipeline().addLast(handlers("the Raft port", ALL_OR_NONE, refusal, handler));
     }
 
     /** Like {@link #accepting}, for the client port. */
     public void acceptingClient(Channel channel, Duration handshake, Function<ChannelHandlerContext, ByteBuf> refusal) {
         SslHandler handler = contexts.get().fromClients().newHandler(channel.alloc(), clientHandshakes);
-        add(channel, "the client port", CLIENTS_TOO, refusal, limited(handler, handshake));
+        channel.pipeline().addLast(handlers("the client port", CLIENTS_TOO, refusal, limited(handler, handshake)));
     }
 
     /** Like {@link #accepting}, for the HTTP port, which follows the rules of the client port. */
     public void acceptingBrowser(
             Channel channel, Duration handshake, Function<ChannelHandlerContext, ByteBuf> refusal) {
         SslHandler handler = contexts.get().fromClients().newHandler(channel.alloc(), clientHandshakes);
-        add(channel, "the HTTP port", "use https://", refusal, limited(handler, handshake));
+        channel.pipeline().addLast(handlers("the HTTP port", "use https://", refusal, limited(handler, handshake)));
     }
 
     /**
@@ -295,15 +282,6 @@ public final class NodeTls {
                         .orElse("")); // continues without ALPN
         return handlers(
                 "the API port", "use https://, or TLS credentials in gRPC", refusal, limited(handler, handshake));
-    }
-
-    private void add(
-            Channel channel,
-            String port,
-            String hint,
-            Function<ChannelHandlerContext, ByteBuf> refusal,
-            SslHandler handler) {
-        channel.pipeline().addLast(handlers(port, hint, refusal, handler));
     }
 
     private ChannelHandler[] handlers(

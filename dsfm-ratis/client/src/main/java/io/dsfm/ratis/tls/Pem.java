@@ -42,12 +42,11 @@ final class Pem {
     static List<X509Certificate> certificates(NamedFile file) throws ConfigException {
         byte[] bytes = file.read(CERTIFICATES);
         List<Block> blocks = blocks(bytes);
-        List<X509Certificate> certificates = new ArrayList<>();
+        List<Certificate> certificates = new ArrayList<>();
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
             if (blocks.isEmpty()) {
-                factory.generateCertificates(new ByteArrayInputStream(bytes))
-                        .forEach(found -> certificates.add((X509Certificate) found));
+                certificates.addAll(factory.generateCertificates(new ByteArrayInputStream(bytes)));
             }
             for (Block block : blocks) {
                 String body = body(block, file, CERTIFICATES);
@@ -57,7 +56,7 @@ final class Pem {
                     Collection<? extends Certificate> found = block.label().startsWith("TRUSTED")
                             ? List.of(factory.generateCertificate(in))
                             : factory.generateCertificates(in);
-                    found.forEach(certificate -> certificates.add((X509Certificate) certificate));
+                    certificates.addAll(found);
                 }
             }
         } catch (CertificateException | IllegalArgumentException e) {
@@ -66,7 +65,7 @@ final class Pem {
         if (certificates.isEmpty()) {
             throw file.wrong("which holds no certificate", CERTIFICATES);
         }
-        return certificates;
+        return certificates.stream().map(X509Certificate.class::cast).toList();
     }
 
     /** Returns the first private key in the file. */

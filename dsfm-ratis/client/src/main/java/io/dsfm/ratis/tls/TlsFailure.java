@@ -10,6 +10,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +61,7 @@ public final class TlsFailure {
         if (find(thrown, CertificateException.class) != null) {
             return "the peer's certificate was rejected: " + detail(thrown);
         }
-        SSLException failure = find(thrown, SSLException.class);
+        Throwable failure = find(thrown, SSLException.class);
         String message = failure == null ? "" : String.valueOf(failure.getMessage());
         int alert = message.indexOf(ALERT);
         if (alert >= 0) {
@@ -98,25 +100,15 @@ public final class TlsFailure {
     }
 
     private static String detail(Throwable thrown) {
-        Throwable deepest = thrown;
-        for (int i = 0; i < DEPTH_MAX; i++) {
-            Throwable next = deepest.getCause();
-            if (next == null) {
-                break;
-            }
-            deepest = next;
-        }
+        Throwable deepest = causes(thrown).reduce(thrown, (outer, cause) -> cause);
         return deepest instanceof DecoderException ? deepest.toString() : String.valueOf(deepest.getMessage());
     }
 
-    private static <T extends Throwable> @Nullable T find(Throwable thrown, Class<T> kind) {
-        Throwable at = thrown;
-        for (int i = 0; at != null && i < DEPTH_MAX; i++) {
-            if (kind.isInstance(at)) {
-                return kind.cast(at);
-            }
-            at = at.getCause();
-        }
-        return null;
+    private static @Nullable Throwable find(Throwable thrown, Class<? extends Throwable> kind) {
+        return causes(thrown).filter(kind::isInstance).findFirst().orElse(null);
+    }
+
+    private static Stream<Throwable> causes(Throwable thrown) {
+        return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause).limit(DEPTH_MAX);
     }
 }

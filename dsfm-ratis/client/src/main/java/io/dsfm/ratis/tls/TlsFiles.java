@@ -84,19 +84,15 @@ final class TlsFiles<T> {
     synchronized Change refresh(boolean awaitsRest) {
         Contents before = seen;
         seen = seen.reread();
-        if (seen.equals(used)) {
-            rejected = null;
-            problem = "";
-            return Change.NONE;
-        }
-        if (awaitsRest && !seen.equals(before)) {
+        boolean isChanged = !seen.equals(used);
+        if (isChanged && awaitsRest && !seen.equals(before)) {
             return Change.NONE;
         }
         String failure = tryUse(seen);
         if (failure.isEmpty()) {
             rejected = null;
             problem = "";
-            return Change.RELOADED;
+            return isChanged ? Change.RELOADED : Change.NONE;
         }
         // A broken key must not hold up a change of trust, or the reverse.
         if (!tryUse(new Contents(used.certificate(), used.key(), seen.trust())).isEmpty()) {

@@ -13,13 +13,13 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /** The CAs that this side trusts. */
 final class Trust {
 
-    private final TrustManagerFactory factory;
+    private final X509ExtendedTrustManager manager;
 
     private final List<X509Certificate> certificates;
 
     private Trust(TrustManagerFactory factory, List<X509Certificate> certificates) {
         this.certificates = List.copyOf(certificates);
-        this.factory = factory;
+        this.manager = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
     }
 
     static Trust load(NamedFile file) throws ConfigException {
@@ -38,22 +38,18 @@ final class Trust {
         }
     }
 
-    TrustManagerFactory factory() {
-        return factory;
-    }
-
     List<X509Certificate> certificates() {
         return certificates;
     }
 
     X509ExtendedTrustManager manager() {
-        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        return manager;
     }
 
     /** Checks that peers with the same CAs would accept this chain from both a server and a client. */
     void check(List<X509Certificate> chain) throws CertificateException {
         X509Certificate[] certificates = chain.toArray(X509Certificate[]::new);
-        manager().checkServerTrusted(certificates, "UNKNOWN"); // TLS 1.3 ignores the key exchange type
-        manager().checkClientTrusted(certificates, "UNKNOWN");
+        manager.checkServerTrusted(certificates, "UNKNOWN"); // TLS 1.3 ignores the key exchange type
+        manager.checkClientTrusted(certificates, "UNKNOWN");
     }
 }

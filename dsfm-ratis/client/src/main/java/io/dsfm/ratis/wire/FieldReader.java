@@ -37,9 +37,6 @@ public final class FieldReader {
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
     private int position;
 
-    /** Creates a reader without a buffer. */
-    public FieldReader() {}
-
     /** Continues at an index of another buffer. */
     public void wrap(ByteBuf buffer, int index) {
         bytes = buffer;

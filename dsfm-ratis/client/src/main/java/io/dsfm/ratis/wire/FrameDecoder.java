@@ -4,9 +4,9 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.TooLongFrameException;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * Decodes length-prefixed Protobuf messages.
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Failure: an oversized frame fires {@link TooLongFrameException}, and a malformed one fires
  * {@link io.netty.handler.codec.DecoderException}. The receiver should then send Goodbye and call {@link #discardAll}.
  */
-public final class FrameDecoder extends LengthFieldBasedFrameDecoder {
+public final class FrameDecoder extends ByteToMessageDecoder {
 
     /** Reads the most frequent frames in place, without creating messages. */
     public interface Shortcut {
@@ -30,19 +30,17 @@ public final class FrameDecoder extends LengthFieldBasedFrameDecoder {
 
     private final Parser<? extends MessageLite> parser;
     private Shortcut shortcut = (in, offset, length) -> false;
-    /** Never above the limit passed to the constructor. */
     private int limitBytes;
 
     private boolean discarding;
 
     /** Accepts frames of up to {@code limitBytes}, excluding the length prefix. */
     public FrameDecoder(Parser<? extends MessageLite> parser, int limitBytes) {
-        super(limitBytes + WireProtocol.LENGTH_BYTES, 0, WireProtocol.LENGTH_BYTES, 0, WireProtocol.LENGTH_BYTES);
         this.parser = parser;
         this.limitBytes = limitBytes;
     }
 
-    /** Changes the limit from the next frame on. It must not exceed the limit passed to the constructor. */
+    /** Changes the limit from the next frame on. */
     public void limit(int bytes) {
         limitBytes = bytes;
     }
@@ -58,36 +56,27 @@ public final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     }
 
     @Override
-    protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
         if (discarding) {
             in.skipBytes(in.readableBytes());
-            return null;
         }
-        if (in.readableBytes() >= WireProtocol.LENGTH_BYTES) {
-            long lengthBytes = in.getUnsignedInt(in.readerIndex());
-            if (lengthBytes > limitBytes) {
-                in.skipBytes(in.readableBytes());
-                discarding = true;
-                throw new TooLongFrameException(
-                        "frame too long: lengthBytes=" + lengthBytes + ", accepted: up to " + limitBytes);
-            }
-            int offset = in.readerIndex() + WireProtocol.LENGTH_BYTES;
-            if (lengthBytes > in.writerIndex() - offset) {
-                return null;
-            }
-            if (shortcut.tryRead(in, offset, (int) lengthBytes)) {
-                in.readerIndex(offset + (int) lengthBytes);
-                return null;
-            }
+        if (in.readableBytes() < WireProtocol.LENGTH_BYTES) {
+            return;
         }
-        ByteBuf frame = (ByteBuf) super.decode(context, in);
-        if (frame == null) {
-            return null;
+        long lengthBytes = in.getUnsignedInt(in.readerIndex());
+        if (lengthBytes > limitBytes) {
+            in.skipBytes(in.readableBytes());
+            discarding = true;
+            throw new TooLongFrameException(
+                    "frame too long: lengthBytes=" + lengthBytes + ", accepted: up to " + limitBytes);
         }
-        try {
-            return parser.parseFrom(frame.nioBuffer());
-        } finally {
-            frame.release();
+        int offset = in.readerIndex() + WireProtocol.LENGTH_BYTES;
+        if (lengthBytes <= in.writerIndex() - offset) {
+            boolean isHandled = shortcut.tryRead(in, offset, (int) lengthBytes);
+            in.readerIndex(offset + (int) lengthBytes);
+            if (!isHandled) {
+                out.add(parser.parseFrom(in.nioBuffer(offset, (int) lengthBytes)));
+            }
         }
     }
 }

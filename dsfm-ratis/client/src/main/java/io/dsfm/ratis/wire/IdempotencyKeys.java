@@ -23,12 +23,8 @@ public final class IdempotencyKeys {
         }
         for (int i = 0; i < key.length(); i++) {
             if (key.charAt(i) < ' ' || key.charAt(i) > '~') {
-                return String.format(
-                        Locale.ROOT,
-                        "invalid idempotency key: character=U+%04X, offset=%d%s",
-                        key.codePointAt(i),
-                        i,
-                        ACCEPTED);
+                String found = String.format(Locale.ROOT, "character=U+%04X, offset=%d", key.codePointAt(i), i);
+                return "invalid idempotency key: " + found + ACCEPTED;
             }
         }
         return caller.length() > CALLER_CHARS_MAX

@@ -112,12 +112,9 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
             if (promise.isDone()) {
                 return;
             }
-            ScheduledFuture<?> timer = executor()
-                    .schedule(
-                            () -> promise.tryFailure(new UnknownHostException(
-                                    host + ": DNS lookup timed out after " + timeout.toMillis() + " ms")),
-                            timeout.toNanos(),
-                            TimeUnit.NANOSECONDS);
+            Runnable expire = () -> promise.tryFailure(
+                    new UnknownHostException(host + ": DNS lookup timed out after " + timeout.toMillis() + " ms"));
+            ScheduledFuture<?> timer = executor().schedule(expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
             promise.addListener(done -> timer.cancel(false));
         }
 

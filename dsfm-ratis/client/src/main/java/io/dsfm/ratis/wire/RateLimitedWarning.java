@@ -30,9 +30,6 @@ public final class RateLimitedWarning {
         private long suppressed;
     }
 
-    /** Creates a limiter with no history. */
-    public RateLimitedWarning() {}
-
     /**
      * Logs {@code text} at {@code level}, or at DEBUG while it is suppressed.
      *

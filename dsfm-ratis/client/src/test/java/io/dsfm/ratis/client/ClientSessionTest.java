@@ -13,6 +13,7 @@ import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.proto.Settlement;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
+import io.dsfm.ratis.proto.Welcome;
 import java.util.EnumSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -162,7 +163,7 @@ class ClientSessionTest {
 
     @Test
     void sendsTheKeyAndItsOwner() {
-        session.onSupportsKeys(true);
+        session.onLeader(leader(Integer.MAX_VALUE, true));
         session.onOpened(opened(1));
         submitWithKey();
 
@@ -174,14 +175,14 @@ class ClientSessionTest {
 
     @Test
     void neverSendsAKeyToALeaderThatWouldIgnoreIt() {
-        session.onSupportsKeys(true);
+        session.onLeader(leader(Integer.MAX_VALUE, true));
         session.onOpened(opened(1));
         Request sentBefore = submitWithKey();
         numbers();
         Request unsent = submitWithKey();
         submit(100);
 
-        session.onSupportsKeys(false);
+        session.onLeader(leader(Integer.MAX_VALUE, false));
         session.restart();
 
         assertThat(nextBatch().getRequestsList()).extracting(Submit::getSkip).containsExactly(true, true, false);
@@ -191,7 +192,7 @@ class ClientSessionTest {
 
     @Test
     void aProvisionalRefusalIsNoResult() {
-        session.onSupportsKeys(true);
+        session.onLeader(leader(Integer.MAX_VALUE, true));
         session.onOpened(opened(1));
         Request request = submitWithKey();
         Submission submission = request.newSubmission();
@@ -249,7 +250,7 @@ class ClientSessionTest {
 
     @Test
     void refusesAnInputThatIsTooLongWithoutGivingItANumber() {
-        session.onMaxInput(2);
+        session.onLeader(leader(2, false));
         session.onOpened(opened(1));
         queue.tryReserve();
         Request request = new Request(new byte[3], Release.GROUP, 100);
@@ -287,7 +288,9 @@ class ClientSessionTest {
         assertThatThrownBy(waiting::join)
                 .hasCauseInstanceOf(SessionLostException.class)
                 .hasMessageContaining("executed=no");
-        assertThat(queue.ended()).isInstanceOf(SessionLostException.class);
+        Request queued = new Request(new byte[1], Release.GROUP, 100);
+        queue.add(queued);
+        assertThat(queued.handle((result, thrown) -> thrown).getNow(null)).isInstanceOf(SessionLostException.class);
     }
 
     @Test
@@ -464,6 +467,13 @@ class ClientSessionTest {
                 .setClientId(CLIENT)
                 .setRequestNumber(number)
                 .setReason(reason)
+                .build();
+    }
+
+    private static Welcome leader(int maxInputBytes, boolean supportsKeys) {
+        return Welcome.newBuilder()
+                .setMaxInputBytes(maxInputBytes)
+                .setSupportsKeys(supportsKeys)
                 .build();
     }
 }

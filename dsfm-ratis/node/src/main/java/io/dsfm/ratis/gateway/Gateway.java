@@ -133,10 +133,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void onConnection(Channel channel) {
-        FrameDecoder decoder = new FrameDecoder(
-                ClientFrame.parser(),
-                WireProtocol.clientFrameBytes(context.limits().inputBytes()));
-        decoder.limit(WireProtocol.HELLO_FRAME_BYTES);
+        FrameDecoder decoder = new FrameDecoder(ClientFrame.parser(), WireProtocol.HELLO_FRAME_BYTES);
         if (tls != null) {
             tls.acceptingClient(channel, context.timeouts().handshake(), Gateway::needsTls);
         }

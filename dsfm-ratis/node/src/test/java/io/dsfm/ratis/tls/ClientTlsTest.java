@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -168,7 +169,7 @@ final class ClientTlsTest {
         ClientTls unchecked = new ClientTls(ClientTls.build(SslContextBuilder.forClient()
                 .keyManager(Pem.key(key), Pem.certificates(certificate))
                 .trustManager(Trust.load(new NamedFile("test", "trust", known.trust()))
-                        .factory())));
+                        .manager())));
         try (HeardLogs logs = new HeardLogs()) {
             assertRefused(node, unchecked, "it rejected this side's certificate");
             logs.await("TLS handshake failed on the client port", "the peer's certificate has expired");
@@ -197,9 +198,9 @@ final class ClientTlsTest {
         SSLContext context = SSLContext.getInstance("TLSv1.2");
         context.init(
                 null,
-                Trust.load(new NamedFile("test", "trust", known.trust()))
-                        .factory()
-                        .getTrustManagers(),
+                new TrustManager[] {
+                    Trust.load(new NamedFile("test", "trust", known.trust())).manager()
+                },
                 null);
         try (Socket socket = context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), node.port())) {
             assertThatThrownBy(() -> socket.getOutputStream().write(1)).hasMessageContaining("protocol_version");
@@ -246,10 +247,13 @@ final class ClientTlsTest {
         NamedFile certificate = new NamedFile("test", "certificate", known.certificate(name));
         NamedFile key = new NamedFile("test", "key", known.key(name));
         return new NodeTls(
-                "g",
-                Credentials.load(certificate, key),
-                Trust.load(new NamedFile("test", "trust", known.trust())),
-                clients);
+                id -> AlternativeNames.ofNode("g", id),
+                NodeContexts.of(
+                        Credentials.load(certificate, key),
+                        Trust.load(new NamedFile("test", "trust", known.trust())),
+                        clients),
+                null,
+                List.of());
     }
 
     private static NodeConfig.Timeouts timeouts(Duration handshake) {

@@ -271,10 +271,13 @@ final class PeerTlsTest {
         NamedFile certificate = new NamedFile("test", "certificate", from.certificate(name));
         NamedFile key = new NamedFile("test", "key", from.key(name));
         return new NodeTls(
-                "g",
-                new Credentials(Pem.certificates(certificate), Pem.key(key)),
-                Trust.load(new NamedFile("test", "trust", known.trust())),
-                ClientCertificates.NONE);
+                id -> AlternativeNames.ofNode("g", id),
+                NodeContexts.of(
+                        new Credentials(Pem.certificates(certificate), Pem.key(key)),
+                        Trust.load(new NamedFile("test", "trust", known.trust())),
+                        ClientCertificates.NONE),
+                null,
+                List.of());
     }
 
     private PeerSockets start(String node, @Nullable NodeTls tls, Events events) throws IOException {
