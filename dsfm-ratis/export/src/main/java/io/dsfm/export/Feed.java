@@ -33,7 +33,6 @@ interface Feed {
     /** Asks the nodes for their status sooner than usual. */
     void refreshView();
 
-    /** Returns why a node last failed to answer. */
     String lastFailure();
 
     /** Subscribes after the position or, if it is null, at the configured start. */

@@ -46,7 +46,6 @@ final class Progress {
     /** When the exporter last wrote results, or had none to write. */
     private long servedMillis;
 
-    /** A call to the sink. */
     interface Call {
         Checkpoint run() throws SinkException;
     }

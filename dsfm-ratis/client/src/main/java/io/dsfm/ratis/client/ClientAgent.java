@@ -83,7 +83,6 @@ final class ClientAgent implements NodeLink.Listener {
         onTimer();
     }
 
-    /** Called when requests have been queued. */
     void onQueued() {
         if (!closed) {
             queue.drain(session::add);

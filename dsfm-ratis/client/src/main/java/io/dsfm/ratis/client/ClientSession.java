@@ -134,7 +134,6 @@ final class ClientSession {
         return true;
     }
 
-    /** Accepts a request from the queue. */
     void add(Request request) {
         byte[] input = request.input;
         if (loss != null) {
@@ -325,7 +324,6 @@ final class ClientSession {
         }
     }
 
-    /** Fails the requests whose deadline has passed. */
     void expire(long nowNanos, String state) {
         if (earliestDeadlineNanos - nowNanos > 0) {
             return;

@@ -282,7 +282,6 @@ final class LeaderSearch {
         return searching ? endpoint.dueNanos : link.heardNanos() + NodeLink.PING_NANOS;
     }
 
-    /** Closes all links. */
     void close() {
         searching = false;
         for (Endpoint endpoint : endpoints.values()) {

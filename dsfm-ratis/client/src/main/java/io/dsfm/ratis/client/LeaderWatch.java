@@ -36,7 +36,6 @@ final class LeaderWatch {
         return due;
     }
 
-    /** Records that a response arrived. */
     void onProgress(long nowNanos) {
         progressNanos = nowNanos;
     }

@@ -55,7 +55,6 @@ final class NodeLink {
         /** All frames received so far have been delivered. */
         default void onReadComplete(NodeLink link) {}
 
-        /** The channel is writable again. */
         default void onWritable(NodeLink link) {}
 
         /** The link has failed or was closed. Called once. */

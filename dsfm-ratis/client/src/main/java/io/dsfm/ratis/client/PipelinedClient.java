@@ -198,7 +198,6 @@ final class PipelinedClient implements GroupClient {
         return tryExecute(() -> agent.close(() -> ended.complete(transport.giveBack(eventLoops, CLOSE_MILLIS))));
     }
 
-    /** Runs the callback once the client has stopped. */
     void onEnded(Runnable callback) {
         ended.thenRun(callback);
     }

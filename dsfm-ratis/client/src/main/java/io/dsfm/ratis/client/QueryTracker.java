@@ -102,7 +102,6 @@ final class QueryTracker {
         toSend.addAll(unanswered.keySet());
     }
 
-    /** Fails the queries whose deadline has passed. */
     void expire(long nowNanos, String state) {
         if (earliestDeadlineNanos - nowNanos > 0) {
             return;
@@ -119,7 +118,6 @@ final class QueryTracker {
         });
     }
 
-    /** Fails all queries. */
     void close(RefusedException.Reason reason, String why) {
         unanswered.values().forEach(pending -> pending.completeExceptionally(new RefusedException(reason, why)));
         unanswered.clear();

@@ -19,7 +19,6 @@ final class Refusals {
                 : new NotPermittedException(message, right);
     }
 
-    /** Returns the reason of a permanent refusal. */
     static RefusedException.Reason reason(Refusal refusal) {
         if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
             return RefusedException.Reason.NOT_PERMITTED;

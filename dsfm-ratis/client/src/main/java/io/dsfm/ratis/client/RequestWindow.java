@@ -56,7 +56,6 @@ final class RequestWindow {
         return lowest - 1;
     }
 
-    /** Assigns the next number to a request. */
     void add(Request request) {
         if (!hasRoom()) {
             throw new IllegalStateException("window is full: lowest=" + lowest + ", next=" + next + ", span=" + span);

@@ -15,7 +15,6 @@ import io.dsfm.ratis.proto.Welcome;
  */
 record Route(HostPort address, HostPort dial, HostPort advertised, String node, String group, boolean isTunnel) {
 
-    /** Returns the route that connects to the address itself. */
     static Route direct(HostPort address) {
         return new Route(address, address, address, "", "", false);
     }

@@ -97,7 +97,6 @@ final class Routes {
         target(address).isPinned = true;
     }
 
-    /** Returns the route to try next. */
     synchronized Route next(HostPort address, boolean mayTunnel, long nowNanos) {
         Target target = target(address);
         boolean isPatient = target.reached != null

@@ -42,7 +42,6 @@ final class SubmitFrame {
         this.clientId = clientId;
     }
 
-    /** Starts an empty batch. */
     void reset(long newSessionId, long newAcknowledgedThrough) {
         sessionId = newSessionId;
         acknowledgedThrough = newAcknowledgedThrough;

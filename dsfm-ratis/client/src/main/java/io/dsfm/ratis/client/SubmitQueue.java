@@ -50,7 +50,6 @@ final class SubmitQueue {
         return permits.tryAcquire(timeoutNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Returns the permit of one request. */
     void release() {
         permits.release();
     }

@@ -15,12 +15,10 @@ import java.nio.file.Path;
 /** Writes small files atomically and durably: after a power cut, a file has either its old or its new content. */
 public final class DurableFile {
 
-    /** The suffix of the temporary file. */
     public static final String TEMP_SUFFIX = ".new";
 
     private DurableFile() {}
 
-    /** Writes or replaces a file in {@code directory}. */
     public static void write(Path directory, String name, byte[] content) throws IOException {
         Path temporary = directory.resolve(name + TEMP_SUFFIX);
         try (FileChannel channel = FileChannel.open(temporary, CREATE, TRUNCATE_EXISTING, WRITE)) {

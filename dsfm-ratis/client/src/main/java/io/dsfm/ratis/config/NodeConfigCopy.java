@@ -35,7 +35,6 @@ final class NodeConfigCopy {
         return instances.stream().map(InstanceProfile::variant).toList();
     }
 
-    /** Returns the configuration with the given change. */
     static NodeConfig of(NodeConfig original, Consumer<NodeConfigCopy> change) {
         NodeConfigCopy copy = new NodeConfigCopy(original);
         change.accept(copy);

@@ -71,7 +71,6 @@ final class YamlProblems {
         return node.getStartMark().map(mark -> mark.getLine() + 1).orElse(0);
     }
 
-    /** Describes a node for an error message. */
     static String describe(Node node) {
         if (node instanceof MappingNode) {
             return "a mapping";

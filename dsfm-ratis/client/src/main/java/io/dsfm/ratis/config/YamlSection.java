@@ -210,7 +210,6 @@ final class YamlSection {
         return constants[names.indexOf(choice(key, names, NodeConfigWriter.name(fallback)))];
     }
 
-    /** Reads one of {@code names}. */
     String choice(String key, List<String> names, String fallback) {
         Node node = optional(key);
         String accepted = String.join(" or ", names);
@@ -252,7 +251,6 @@ final class YamlSection {
         });
     }
 
-    /** Whether the value is exactly this string. */
     boolean isText(String key, String text) {
         return optional(key) instanceof ScalarNode scalar && scalar.getValue().equals(text);
     }

@@ -29,7 +29,6 @@ public record Caller(
     /** The caller on a node without permissions; has all rights. */
     public static final Caller ANYBODY = new Caller("", EnumSet.allOf(Right.class), "");
 
-    /** Copies the set. */
     public Caller {
         rights = Collections.unmodifiableSet(rights.isEmpty() ? EnumSet.noneOf(Right.class) : EnumSet.copyOf(rights));
     }
@@ -39,7 +38,6 @@ public record Caller(
         this(name, rights, description, name, name, null);
     }
 
-    /** Whether the client has the given right. */
     public boolean may(Right right) {
         return rights.contains(right);
     }

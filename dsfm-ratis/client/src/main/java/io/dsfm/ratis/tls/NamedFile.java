@@ -52,7 +52,6 @@ record NamedFile(
         return key + "=" + path;
     }
 
-    /** Creates the exception for an unusable file. */
     ConfigException wrong(String what, String accepted) {
         return new ConfigException(new Problem(where, key, "found '" + path + "', " + what, accepted));
     }

@@ -50,7 +50,6 @@ public final class FrameDecoder extends ByteToMessageDecoder {
         shortcut = reader;
     }
 
-    /** Discards all further input. */
     public void discardAll() {
         discarding = true;
     }

@@ -17,7 +17,6 @@ import java.io.IOException;
 @Sharable
 public final class FrameEncoder extends MessageToByteEncoder<MessageLite> {
 
-    /** Shared by all channels. */
     public static final FrameEncoder INSTANCE = new FrameEncoder();
 
     private FrameEncoder() {

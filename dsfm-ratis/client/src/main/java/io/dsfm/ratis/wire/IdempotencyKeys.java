@@ -6,10 +6,8 @@ import org.jspecify.annotations.Nullable;
 /** The syntax of an idempotency key, which both clients and nodes check. */
 public final class IdempotencyKeys {
 
-    /** The length limit of a key. */
     public static final int KEY_CHARS_MAX = 255;
 
-    /** The length limit of the name of a key's caller. */
     public static final int CALLER_CHARS_MAX = 2_048;
 
     private static final String ACCEPTED = ", accepted: 1 to " + KEY_CHARS_MAX + " printable ASCII characters";

@@ -48,7 +48,6 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
         InetAddress[] find(String host) throws UnknownHostException;
     }
 
-    /** Creates a resolver whose lookups fail after {@code timeout}. */
     NameLookup(Names names, Duration timeout) {
         this.names = names;
         this.timeout = timeout;
@@ -88,7 +87,6 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
         }
     }
 
-    /** The resolver for one event loop. */
     private final class Resolver extends InetNameResolver {
 
         Resolver(EventExecutor executor) {

@@ -11,7 +11,6 @@ public final class WireProtocol {
     /** The newest protocol version that this build supports. */
     public static final int VERSION = 1;
 
-    /** All supported versions. */
     public static final ProtocolRange VERSIONS = new ProtocolRange(1, VERSION);
 
     /** The size of a frame's length prefix. */

@@ -29,7 +29,6 @@ public final class Admission {
         return calls.getAndUpdate(n -> n < callsMax ? n + 1 : n) < callsMax ? new Permit() : null;
     }
 
-    /** Returns the number of calls in flight. */
     public int calls() {
         return calls.get();
     }

@@ -25,7 +25,6 @@ public record Answer(
 
     private static final byte[] NO_RESPONSE = new byte[0];
 
-    /** Returns the answer to a call that succeeded. */
     public static Answer ok(byte[] response, long sequence) {
         return new Answer(Status.Code.OK, "", response, Fate.EXECUTED, sequence, 0, false);
     }
@@ -51,12 +50,10 @@ public record Answer(
         return new Answer(code, message, NO_RESPONSE, Fate.UNKNOWN, NO_SEQUENCE, 0, false);
     }
 
-    /** Returns a copy with the index of the entry that executed the call. */
     public Answer withIndex(long value) {
         return new Answer(code, message, response, fate, sequence, value, isTooLarge);
     }
 
-    /** Whether the call succeeded. */
     public boolean isOk() {
         return code == Status.Code.OK;
     }

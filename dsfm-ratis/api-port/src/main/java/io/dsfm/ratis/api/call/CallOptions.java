@@ -23,10 +23,8 @@ public record CallOptions(
         @Nullable Release release,
         @Nullable Duration timeout) {
 
-    /** The request header that carries the idempotency key. */
     public static final String KEY_HEADER = "idempotency-key";
 
-    /** The request header that asks for a stricter release level. */
     public static final String RELEASE_HEADER = "dsfm-release";
 
     /**
@@ -43,7 +41,6 @@ public record CallOptions(
                 caller, key == null ? null : key(key), release == null ? null : release(release), timeout);
     }
 
-    /** Returns a copy with this time until the deadline. */
     public CallOptions withTimeout(@Nullable Duration value) {
         return new CallOptions(caller, key, release, value);
     }

@@ -18,7 +18,6 @@ public enum Fate {
         this.text = text;
     }
 
-    /** Returns the value of the {@value #HEADER} header. */
     public String text() {
         return text;
     }

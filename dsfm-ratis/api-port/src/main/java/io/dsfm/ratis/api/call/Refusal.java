@@ -11,7 +11,6 @@ public final class Refusal extends Exception {
     private final transient Answer answer;
     private final int httpStatus;
 
-    /** Creates a refusal with the status that the caller gets. */
     public Refusal(Status.Code code, String message) {
         this(Answer.notExecuted(code, message), 0);
     }
@@ -44,7 +43,6 @@ public final class Refusal extends Exception {
         return httpStatus;
     }
 
-    /** Returns the answer for the caller. */
     public Answer answer() {
         return answer;
     }

@@ -11,10 +11,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface UnaryMethod {
 
-    /** Returns the method's name and message types. */
     MethodDescriptor descriptor();
 
-    /** Returns the converter for the JSON of its messages. */
     JsonMessages json();
 
     /**

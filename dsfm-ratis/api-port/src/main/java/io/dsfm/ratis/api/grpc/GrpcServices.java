@@ -54,7 +54,6 @@ public final class GrpcServices extends HandlerRegistry {
         this.watches = new OpenStreams("health watches", 2 * host.api().maxConnections());
     }
 
-    /** Registers the services with a server. */
     public void addTo(ServerBuilder<?> server) {
         server.addServices(Reflection.services(reflections));
         server.fallbackHandlerRegistry(this);
@@ -90,7 +89,6 @@ public final class GrpcServices extends HandlerRegistry {
                 .build();
     }
 
-    /** Returns the number of open result streams. */
     public int subscribers() {
         return subscribers.count();
     }

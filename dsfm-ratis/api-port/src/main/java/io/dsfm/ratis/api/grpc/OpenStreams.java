@@ -32,7 +32,6 @@ final class OpenStreams {
         void onClosed();
     }
 
-    /** Starts a stream for a request. */
     interface Opener {
         Stream open(ServerCall<byte[], byte[]> call, byte[] request) throws Refusal;
     }
@@ -56,7 +55,6 @@ final class OpenStreams {
         return count;
     }
 
-    /** Refuses another stream if there is no room for it. */
     void requireRoom() throws Refusal {
         if (isDraining) {
             throw new Refusal(SHUTTING_DOWN.getCode(), String.valueOf(SHUTTING_DOWN.getDescription()));

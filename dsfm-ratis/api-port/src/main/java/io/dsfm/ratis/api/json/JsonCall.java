@@ -66,7 +66,6 @@ public final class JsonCall {
         this.options = options;
     }
 
-    /** Returns the limit of the body. */
     public RequestSize size() {
         return type.isJson() ? api.jsonSize() : api.protoSize();
     }

@@ -20,7 +20,6 @@ record CheckedMethod(MethodDescriptor descriptor, JsonMessages json, Body body) 
         this(descriptor, new JsonMessages(descriptor.getFile()), body);
     }
 
-    /** What a method does. */
     interface Body {
         CompletableFuture<Answer> call(byte[] request, CallOptions options) throws Refusal;
     }

@@ -17,7 +17,6 @@ public final class Checks {
 
     private Checks() {}
 
-    /** Refuses a caller that lacks the right. */
     public static void requireRight(ApiHost host, Caller caller, Right right) throws Refusal {
         if (!caller.may(right)) {
             throw new Refusal(Code.PERMISSION_DENIED, host.deny(caller, right));

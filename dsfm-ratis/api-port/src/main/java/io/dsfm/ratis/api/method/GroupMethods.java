@@ -23,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 /** The unary methods of {@code dsfm.v1.Group}, which pass bytes to any state machine. */
 public record GroupMethods(ApiHost host, Forwarder forwarder) {
 
-    /** The service {@code dsfm.v1.Group}. */
     public static final ServiceDescriptor SERVICE = GroupProto.getDescriptor().findServiceByName("Group");
 
     List<UnaryMethod> all() {

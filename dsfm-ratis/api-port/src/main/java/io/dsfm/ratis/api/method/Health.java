@@ -22,7 +22,6 @@ import java.util.function.Supplier;
  */
 public final class Health {
 
-    /** The service {@code grpc.health.v1.Health}. */
     public static final ServiceDescriptor SERVICE = HealthProto.getDescriptor().findServiceByName("Health");
 
     private final BooleanSupplier isReady;
@@ -47,7 +46,6 @@ public final class Health {
         return !isDraining && isReady.getAsBoolean() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 
-    /** Encodes the response of Check or Watch. */
     public static byte[] response(ServingStatus status) {
         return HealthCheckResponse.newBuilder().setStatus(status).build().toByteArray();
     }

@@ -71,7 +71,6 @@ public final class MethodTable implements Methods {
         return method.getService().getFullName() + "/" + method.getName();
     }
 
-    /** Returns the status that the health service reports. */
     public Health health() {
         return health;
     }

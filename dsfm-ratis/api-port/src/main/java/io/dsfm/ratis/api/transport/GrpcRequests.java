@@ -114,7 +114,6 @@ final class GrpcRequests {
         return new Refusal(Status.Code.INTERNAL, "the request must consist of exactly one complete gRPC message");
     }
 
-    /** Returns the trailers-only response that carries a refusal. */
     static Http2Headers trailers(Refusal refusal) {
         Http2Headers trailers = new DefaultHttp2Headers()
                 .status("200")

@@ -25,7 +25,6 @@ record Limits(
         Duration request,
         Duration idle) {
 
-    /** The limit of a request's headers. */
     static final int HEADER_BYTES = 16 << 10;
 
     /** Room for the message that wraps an input of the generic service. */

@@ -48,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Listener implements AutoCloseable {
 
-    /** The transport attribute that identifies the caller of a gRPC call. */
     public static final Attributes.Key<Caller> CALLER = Attributes.Key.create("dsfm-caller");
 
     private static final int BACKLOG = 1_024;
@@ -145,7 +144,6 @@ public final class Listener implements AutoCloseable {
                 .permitKeepAliveWithoutCalls(true);
     }
 
-    /** Returns the port that is bound. */
     public int port() {
         return server.getPort();
     }
