@@ -1,7 +1,6 @@
 package io.dsfm.ratis.api;
 
 import com.codahale.metrics.Counter;
-import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.metrics.LatencyHistogram;
@@ -12,28 +11,22 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The port's metrics, in the node's registry.
+ * The metrics of finished calls, in the node's registry.
  *
  * <p>Threading: thread-safe.
  */
 final class CallMetrics {
 
-    private final MetricRegistry registry;
     private final Map<Status.Code, Counter> calls = new EnumMap<>(Status.Code.class);
     private final LatencyHistogram latency = new LatencyHistogram();
 
     CallMetrics(MetricRegistry registry) {
-        this.registry = registry;
         for (Status.Code code : Status.Code.values()) {
             calls.put(
                     code,
                     registry.counter(NodeMetric.API_CALLS.source() + code.name().toLowerCase(Locale.ROOT)));
         }
         registry.register(NodeMetric.API_TIME.source(), latency);
-    }
-
-    void gauge(NodeMetric metric, Gauge<Integer> value) {
-        registry.register(metric.source(), value);
     }
 
     synchronized void onAnswered(Answer answer, long elapsedNanos) {

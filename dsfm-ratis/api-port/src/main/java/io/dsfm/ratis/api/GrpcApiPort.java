@@ -61,8 +61,8 @@ final class GrpcApiPort implements ApiPort {
         methods = new MethodTable(host, forwarder, metrics::onAnswered);
         methods.preload();
         services = new GrpcServices(host, methods, admission, this::transport);
-        metrics.gauge(NodeMetric.API_IN_FLIGHT, admission::calls);
-        metrics.gauge(NodeMetric.API_SUBSCRIBERS, services::subscribers);
+        host.metrics().registerGauge(NodeMetric.API_IN_FLIGHT.source(), admission::calls);
+        host.metrics().registerGauge(NodeMetric.API_SUBSCRIBERS.source(), services::subscribers);
         Tokens accepted = host.config().network().tokens();
         tokens = accepted == null ? null : new TokenAuthenticator(accepted, host.callers());
         try {

@@ -46,27 +46,6 @@ public final class ResultCodec {
     private ResultCodec() {}
 
     /**
-     * Encodes one result. See {@link StreamResult} for the other parameters.
-     *
-     * @param output the reply and events in record format, followed by the rest of the state machine's output
-     * @param resultBytes the length of the reply and events within {@code output}
-     */
-    public static byte[] encode(
-            long sequence,
-            long index,
-            long timestampNanos,
-            long clientId,
-            long number,
-            long chainDigest,
-            byte[] output,
-            int resultBytes) {
-        byte[] record = new byte[HEADER_BYTES + resultBytes];
-        System.arraycopy(output, 0, record, HEADER_BYTES, resultBytes);
-        writeHeader(record, record.length, sequence, index, timestampNanos, clientId, number, chainDigest);
-        return record;
-    }
-
-    /**
      * Completes a record in the first {@code sizeBytes} of an array. Its reply and events must already be in place, from
      * {@link #HEADER_BYTES} on.
      */

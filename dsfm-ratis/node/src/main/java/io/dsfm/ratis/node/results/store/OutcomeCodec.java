@@ -42,14 +42,18 @@ public final class OutcomeCodec {
         if (!outcome.isNewResult() || response == null) {
             throw new IllegalArgumentException("not a new result: outcome=" + outcome);
         }
-        return ResultCodec.encode(
+        int resultBytes = OutputReader.resultBytes(response.output());
+        byte[] record = new byte[ResultCodec.HEADER_BYTES + resultBytes];
+        System.arraycopy(response.output(), 0, record, ResultCodec.HEADER_BYTES, resultBytes);
+        ResultCodec.writeHeader(
+                record,
+                record.length,
                 response.sequence(),
                 response.index(),
                 response.timestampNanos(),
                 outcome.clientId(),
                 outcome.number(),
-                outcome.chainDigest(),
-                response.output(),
-                OutputReader.resultBytes(response.output()));
+                outcome.chainDigest());
+        return record;
     }
 }
