@@ -13,8 +13,6 @@ import io.dsfm.service.text.JsonText;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Starts the API port for a node, which finds this class with {@link java.util.ServiceLoader}. */
 public final class GrpcApiPortProvider implements ApiPortProvider {
@@ -27,25 +25,6 @@ public final class GrpcApiPortProvider implements ApiPortProvider {
     @Override
     public TextFormat textFormat(byte[] schema) {
         return new JsonText(Schema.decode(schema));
-    }
-
-    @Override
-    public String exampleCall(byte[] schema) {
-        try {
-            MethodDescriptor first =
-                    Schema.decode(schema).service().getMethods().get(0);
-            String fields = first.getInputType().getFields().stream()
-                    .filter(field -> !field.isRepeated() && field.getRealContainingOneof() == null)
-                    .flatMap(field -> switch (field.getJavaType()) {
-                        case INT, LONG -> Stream.of("\"" + field.getName() + "\": 1");
-                        case STRING -> Stream.of("\"" + field.getName() + "\": \"a\"");
-                        default -> Stream.<String>empty();
-                    })
-                    .collect(Collectors.joining(", "));
-            return "/" + first.getService().getFullName() + "/" + first.getName() + " -d '{" + fields + "}'";
-        } catch (IllegalArgumentException | IndexOutOfBoundsException noMethod) {
-            return ApiPortProvider.super.exampleCall(schema);
-        }
     }
 
     @Override

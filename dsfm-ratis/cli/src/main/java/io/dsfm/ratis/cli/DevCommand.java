@@ -1,6 +1,8 @@
 package io.dsfm.ratis.cli;
 
+import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.node.api.ApiPorts;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.spi.ToolProvider;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,6 +23,8 @@ import picocli.CommandLine.Option;
 final class DevCommand extends DsfmCommand {
 
     private static final long POLL_MILLIS = 100;
+    private static final Map<JavaType, String> EXAMPLES =
+            Map.of(JavaType.INT, "1", JavaType.LONG, "1", JavaType.STRING, "\"a\"");
 
     @Option(names = "--port", paramLabel = "PORT", description = "The API port (default: 6100).")
     private int port = 6100;
@@ -85,12 +90,13 @@ final class DevCommand extends DsfmCommand {
             try {
                 Path directory = node.spare();
                 project.build(sources, directory);
-                node.switchTo(DevBuild.load(directory));
+                node.switchTo(directory);
             } catch (IOException | UncheckedIOException e) {
                 printError(String.valueOf(e.getMessage()));
                 outcome = "not reloaded; the last good build keeps serving";
             }
-            String call = node.serve();
+            byte[] schema = node.serve();
+            String call = schema == null ? null : exampleCall(schema);
             if (call != null && !call.equals(shown)) {
                 shown = call;
                 print("  curl -s --retry 9 --retry-connrefused -H 'content-type: application/json' http://" + api
@@ -99,5 +105,22 @@ final class DevCommand extends DsfmCommand {
             }
             print(call == null ? "not started; save a file to try again" : outcome);
         }
+    }
+
+    /** Returns the path and body of a call, as arguments of curl. */
+    private static String exampleCall(byte[] schema) {
+        var commands = ApiPorts.commands(schema);
+        if (commands.isEmpty()) {
+            return "/grpc.health.v1.Health/Check -d '{}'";
+        }
+        var first = commands.get(0);
+        var body = new StringJoiner(", ", " -d '{", "}'");
+        for (var field : first.getInputType().getFields()) {
+            String value = EXAMPLES.get(field.getJavaType());
+            if (value != null && !field.isRepeated() && field.getRealContainingOneof() == null) {
+                body.add('"' + field.getName() + "\": " + value);
+            }
+        }
+        return "/" + first.getService().getFullName() + "/" + first.getName() + body;
     }
 }

@@ -6,14 +6,19 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.embedded.EmbeddedNode;
-import io.dsfm.ratis.node.api.ApiPorts;
+import io.dsfm.ratis.jar.ApplicationClassPath;
+import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.replay.CarryOver;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,16 +33,36 @@ final class DevNode {
     static final Path HOME = Path.of(".dsfm-dev").toAbsolutePath();
     private static final Path CURRENT = HOME.resolve("current");
 
+    /** A build's directory also holds the data, which no other build ever runs on. */
+    private record Build(Path directory, StateMachineProvider provider, URLClassLoader loader) {}
+
     private final Map<String, String> settings =
             new HashMap<>(Map.of("group", "dev", "node", "dev", "members.0.node", "dev"));
-    private @Nullable DevBuild current;
+    private @Nullable Build current;
     private @Nullable EmbeddedNode node;
 
     DevNode(String apiAddress, String clientAddress) throws IOException {
         settings.put("api.address", apiAddress);
         settings.put("members.0.client-address", clientAddress);
         settings.put("stream.disk-bytes", "64MiB"); // each reload copies it
-        current = Files.exists(CURRENT) ? DevBuild.load(CURRENT.toRealPath()) : null;
+        current = Files.exists(CURRENT) ? load(CURRENT.toRealPath()) : null;
+    }
+
+    /** Loads the first variant as a node loads {@code DSFM_CLASSPATH}, so that its calls are metered. */
+    private static Build load(Path directory) throws IOException {
+        var classPath = new ApplicationClassPath(directory + "/classes:" + directory + "/lib/*");
+        var loader = (URLClassLoader) classPath.loader().orElseThrow();
+        try {
+            for (StateMachineProvider provider : Variants.all(classPath)) {
+                if (provider instanceof VariantJar) {
+                    return new Build(directory, provider, loader);
+                }
+            }
+            throw new IOException("no service found; list its class in src/main/resources/META-INF/dsfm/services");
+        } catch (IOException | ServiceConfigurationError | LinkageError e) {
+            loader.close();
+            throw new IOException(e instanceof LinkageError ? e.toString() : e.getMessage(), e);
+        }
     }
 
     /** Clears and returns the directory for the next build. */
@@ -48,11 +73,11 @@ final class DevNode {
     }
 
     /** Restarts with another build. If that fails, the last build remains current, and {@link #serve} restarts it. */
-    synchronized void switchTo(DevBuild next) throws Exception {
-        DevBuild old = current;
+    synchronized void switchTo(Path directory) throws Exception {
+        Build next = load(directory);
+        Build old = current;
         try {
             if (old != null) {
-                next.requireCompatible(old);
                 stop();
                 new CarryOver(old.directory().resolve("data"), old.provider(), configure(next), next.provider()).run();
             }
@@ -68,7 +93,7 @@ final class DevNode {
         }
     }
 
-    private void select(@Nullable DevBuild build) throws IOException {
+    private void select(@Nullable Build build) throws IOException {
         Path link = HOME.resolve("next");
         Files.deleteIfExists(link);
         Files.createSymbolicLink(
@@ -77,22 +102,19 @@ final class DevNode {
         current = build;
     }
 
-    /** Starts the current build unless it is running. Returns an example call, or null if there is no build yet. */
-    synchronized @Nullable String serve() throws Exception {
-        if (current == null) {
-            return null;
-        }
-        NodeConfig config = configure(current);
-        if (node == null) {
+    /** Starts the current build unless it is running. Returns its schema, or null if there is no build yet. */
+    synchronized byte @Nullable [] serve() throws Exception {
+        if (current != null && node == null) {
+            configure(current);
             node = EmbeddedNode.builder()
                     .set(settings)
                     .variants(current.provider())
                     .start();
         }
-        return ApiPorts.exampleCall(config, current.provider().schema());
+        return current == null ? null : current.provider().schema();
     }
 
-    private NodeConfig configure(DevBuild build) throws ConfigException {
+    private NodeConfig configure(Build build) throws ConfigException {
         settings.put("members.0.raft-address", "127.0.0.1:" + FreePorts.find(1).get(0));
         settings.put("data-directory", build.directory().resolve("data").toString());
         settings.put("application", build.provider().application());

@@ -25,6 +25,7 @@ final class DevProject {
     static final Path POM = Path.of("pom.xml");
     private static final Path JAVA = Path.of("src/main/java");
     private static final Path BASE = DevNode.HOME.resolve("base");
+    private static final String LIST_GOAL = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:list";
     private static final Pattern EDITOR_FILE = Pattern.compile("[.#].*|.*(~|\\.bak|\\.tmp|___)");
     private static final Pattern DEPENDENCY = Pattern.compile(":(compile|runtime|provided|system):(/.*\\.jar)");
     /** Settings with which only Maven compiles correctly. */
@@ -77,14 +78,9 @@ final class DevProject {
         }
         FileTree.delete(BASE);
         Path list = BASE.resolve("dependencies");
-        ProcessBuilder maven = new ProcessBuilder(
-                Files.isExecutable(Path.of("mvnw")) ? "./mvnw" : "mvn",
-                "-q",
-                "-B",
-                phase,
-                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:list",
-                "-DoutputAbsoluteArtifactFilename",
-                "-DoutputFile=" + list);
+        String program = Files.isExecutable(Path.of("mvnw")) ? "./mvnw" : "mvn";
+        var maven = new ProcessBuilder(
+                program, "-q", "-B", phase, LIST_GOAL, "-DoutputAbsoluteArtifactFilename", "-DoutputFile=" + list);
         maven.environment().putIfAbsent("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
         Process process;
         try {

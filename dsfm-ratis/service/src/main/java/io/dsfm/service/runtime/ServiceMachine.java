@@ -54,7 +54,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         Rows rows = new Rows(stores);
         try {
             this.dispatcher = new Dispatcher(definition, rows);
-            onActiveVersion(definition.service().version());
+            dispatcher.indexes.onActivated(definition.service().version());
         } catch (RuntimeException | Error e) {
             rows.close();
             throw e;
@@ -86,9 +86,12 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         return dispatcher.query(caller, query, (method, cause) -> onFailure.accept(cause));
     }
 
-    /** No node calls this for a service. {@code dsfm dev} does, after an edit that may have changed an index. */
+    /** No node calls this for a service. {@code dsfm dev} does, after an edit that may have changed the schema or an index. */
     @Override
     public void onActiveVersion(int version) {
+        if (Arrays.equals(catalog, checkedCatalog)) { // otherwise, a migration has already updated it
+            catalog = evolvedCatalog;
+        }
         dispatcher.indexes.onActivated(version);
     }
 

@@ -26,11 +26,6 @@ public interface ApiPortProvider {
         throw new IllegalArgumentException("this port knows no schemas");
     }
 
-    /** Returns the path and body of a JSON call that suits a schema, as arguments of curl. */
-    default String exampleCall(byte[] schema) {
-        return "/grpc.health.v1.Health/Check -d '{}'";
-    }
-
     /** Returns the commands in a service's schema. */
     default List<MethodDescriptor> commands(byte[] schema) {
         return List.of();

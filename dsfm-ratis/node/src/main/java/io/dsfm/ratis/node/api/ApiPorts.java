@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,20 +64,24 @@ public final class ApiPorts {
 
     /** Returns the text format for a schema; empty if it is not a service's, or the port's libraries are not installed. */
     public static Optional<TextFormat> textFormat(byte[] schema) {
+        return decode(schema, provider -> provider.textFormat(schema));
+    }
+
+    /** Returns the commands in a schema; none if it has no {@link #textFormat}. */
+    public static List<MethodDescriptor> commands(byte[] schema) {
+        return decode(schema, provider -> provider.commands(schema)).orElse(List.of());
+    }
+
+    private static <T> Optional<T> decode(byte[] schema, Function<ApiPortProvider, T> decoder) {
         try {
             return schema.length == 0
                     ? Optional.empty()
                     : ServiceLoader.load(ApiPortProvider.class, Installed.LOADER)
                             .findFirst()
-                            .map(provider -> provider.textFormat(schema));
+                            .map(decoder);
         } catch (IllegalArgumentException | ServiceConfigurationError | LinkageError e) {
             return Optional.empty();
         }
-    }
-
-    /** See {@link ApiPortProvider#exampleCall}. */
-    public static String exampleCall(NodeConfig config, byte[] schema) throws ConfigException {
-        return find(config, Installed.LOADER).get().exampleCall(schema);
     }
 
     /** Returns the format of the tables that a page describes. */
@@ -116,14 +121,6 @@ public final class ApiPorts {
         } catch (ServiceConfigurationError | LinkageError e) {
             throw unusable(config, "the API port cannot be loaded: " + DiskFault.rootCause(e));
         }
-    }
-
-    /** Returns the commands in a schema that has a {@link #textFormat}. */
-    public static List<MethodDescriptor> commands(byte[] schema) {
-        return ServiceLoader.load(ApiPortProvider.class, Installed.LOADER)
-                .findFirst()
-                .orElseThrow()
-                .commands(schema);
     }
 
     /** Returns {@code parent} if it has a port or there are no jars, and otherwise a child with the directory's jars. */
