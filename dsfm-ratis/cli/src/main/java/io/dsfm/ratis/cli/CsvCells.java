@@ -1,5 +1,7 @@
 package io.dsfm.ratis.cli;
 
+import static io.dsfm.ratis.cli.RowFile.require;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -7,13 +9,8 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Descriptors.GenericDescriptor;
-import com.google.protobuf.WireFormat;
 import java.time.DateTimeException;
-import java.time.Instant;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
-import java.time.temporal.ChronoField;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -24,10 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isCommaSeparated if so, the file is not from a locale in which a point separates thousands
  */
-record CsvCells(
-        @Nullable Decimal decimal,
-        boolean isCommaSeparated,
-        @Nullable ZoneId zone) {
+record CsvCells(FileLoad options, boolean isCommaSeparated) {
     /** What a spreadsheet leaves in place of a long number or a formula. */
     private static final Pattern DAMAGED = Pattern.compile("\\d([.,]\\d+)?E\\+\\d\\d|#N/A|#[A-Z/0]+[!?]|=\"\\w*\"");
 
@@ -68,8 +62,9 @@ record CsvCells(
         String name = path.get(path.size() - 1).getName();
         try {
             parent.set(name, value(leaf(path), cell));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("field '%s' is '%.80s': %s".formatted(name, cell, e.getMessage()), e);
+        } catch (IllegalArgumentException | DateTimeException e) {
+            String why = e instanceof DateTimeException ? "not a time as YYYY-MM-DD hh:mm:ss" : e.getMessage();
+            throw new IllegalArgumentException("field '%s' is '%.80s': %s".formatted(name, cell, why), e);
         }
     }
 
@@ -95,10 +90,9 @@ record CsvCells(
     }
 
     private static boolean isText(List<FieldDescriptor> path) {
-        return !path.isEmpty()
-                && !leaf(path).isRepeated()
-                && leaf(path).getLiteType().getWireType() == WireFormat.WIRETYPE_LENGTH_DELIMITED
-                && leaf(path).getJavaType() != JavaType.MESSAGE;
+        JavaType type =
+                path.isEmpty() || leaf(path).isRepeated() ? null : leaf(path).getJavaType();
+        return type == JavaType.STRING || type == JavaType.BYTE_STRING;
     }
 
     private static FieldDescriptor leaf(List<FieldDescriptor> path) {
@@ -118,16 +112,13 @@ record CsvCells(
                 return TextNode.valueOf(text); // a Duration, say; otherwise the encoder names what the field accepts
             }
         }
+        boolean mayBeDamaged = field.getJavaType() == JavaType.STRING && cell.compareTo(">") < 0; // spares most matches
+        require(
+                !mayBeDamaged || !DAMAGED.matcher(cell).matches(),
+                "a spreadsheet has replaced the value; if this is the text, put an apostrophe before it");
         return TextNode.valueOf(
                 switch (field.getJavaType()) {
-                    case STRING -> {
-                        require(
-                                cell.isEmpty()
-                                        || cell.charAt(0) > '='
-                                        || !DAMAGED.matcher(cell).matches(),
-                                "a spreadsheet has replaced the value; if this is the text, put an apostrophe before it");
-                        yield text;
-                    }
+                    case STRING -> text;
                     case INT, LONG -> number(text.strip(), true);
                     case FLOAT, DOUBLE -> number(text.strip(), false);
                     case BOOLEAN ->
@@ -146,6 +137,7 @@ record CsvCells(
     }
 
     private String number(String text, boolean isInteger) {
+        Decimal decimal = options.decimal;
         boolean trustsPoint = !isInteger && (decimal == null ? isCommaSeparated : decimal == Decimal.POINT);
         if (RequestEncoder.isPlainNumber(text, trustsPoint) || text.equals("NaN") || text.endsWith("Infinity")) {
             return text;
@@ -162,26 +154,13 @@ record CsvCells(
 
     private String timestamp(String text) {
         String iso = text.length() == 10 ? text + "T00:00" : text.replace(' ', 'T');
-        if (iso.endsWith("Z")) {
+        if (iso.endsWith("Z") || Math.max(iso.lastIndexOf('+'), iso.lastIndexOf('-')) > 10) {
             return iso;
         }
-        try {
-            var parsed = DateTimeFormatter.ISO_DATE_TIME.parse(iso);
-            if (parsed.isSupported(ChronoField.OFFSET_SECONDS)) {
-                return Instant.from(parsed).toString();
-            }
-            require(zone != null, "the time zone is missing; add an offset, or use --time-zone, as in --time-zone UTC");
-            LocalDateTime local = LocalDateTime.from(parsed);
-            require(zone.getRules().getTransition(local) == null, "the clocks change at that time; add an offset");
-            return local.atZone(zone).toInstant().toString();
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException("not an ISO date; format the column as YYYY-MM-DD hh:mm:ss", e);
-        }
-    }
-
-    private static void require(boolean holds, String otherwise) {
-        if (!holds) {
-            throw new IllegalArgumentException(otherwise);
-        }
+        LocalDateTime local = LocalDateTime.parse(iso);
+        var zone = options.zone;
+        require(zone != null, "the time zone is missing; add an offset, or use --time-zone, as in --time-zone UTC");
+        require(zone.getRules().getTransition(local) == null, "the clocks change at that time; add an offset");
+        return local.atZone(zone).toInstant().toString();
     }
 }

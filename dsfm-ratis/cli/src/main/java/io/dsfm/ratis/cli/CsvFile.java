@@ -1,5 +1,7 @@
 package io.dsfm.ratis.cli;
 
+import static io.dsfm.ratis.cli.RowFile.require;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -15,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A CSV file whose header names the fields of a request. The header also shows the file's dialect. */
@@ -28,7 +29,7 @@ final class CsvFile implements RowFile {
     /** Each column's path from the request to its field; empty if the column is left out. */
     private final List<List<FieldDescriptor>> paths = new ArrayList<>();
 
-    CsvFile(BufferedReader in, String first, Descriptor type, LoadOptions options) throws IOException {
+    CsvFile(BufferedReader in, String first, Descriptor type, FileLoad options) throws IOException {
         separator = (first.replaceAll("\"(?!sep=)[^\"]*\"|[^,;\t|]", "") + ",").charAt(0);
         boolean isPadded = first.contains(separator + " ");
         boolean quotesAll = first.startsWith("\"") && first.endsWith("\"");
@@ -68,7 +69,7 @@ final class CsvFile implements RowFile {
             boolean isIgnored = name == null || NOTES.contains(name) || options.ignored.contains(name);
             paths.add(isIgnored ? List.of() : path(type, name));
         }
-        values = new CsvCells(options.decimal, separator == ',', options.zone);
+        values = new CsvCells(options, separator == ',');
     }
 
     private List<FieldDescriptor> path(Descriptor request, String column) {
@@ -84,9 +85,8 @@ final class CsvFile implements RowFile {
         }
         for (List<FieldDescriptor> other : paths) {
             int shared = Math.min(path.size(), other.size());
-            if (shared > 0 && path.subList(0, shared).equals(other.subList(0, shared))) {
-                throw new IllegalArgumentException("column '" + column + "' sets the same field as an earlier column");
-            }
+            boolean overlaps = shared > 0 && path.subList(0, shared).equals(other.subList(0, shared));
+            require(!overlaps, "column '" + column + "' sets the same field as an earlier column");
         }
         return path;
     }
@@ -114,17 +114,12 @@ final class CsvFile implements RowFile {
     @Override
     public ObjectNode request(Row row) {
         List<@Nullable String> cells = row.cells();
-        if (Objects.equals(cells.get(0), header.get(0)) && cells.equals(header)) {
-            throw new IllegalArgumentException("the row repeats the header");
-        }
+        require(!cells.equals(header), "the row repeats the header");
         ObjectNode request = JSON.createObjectNode();
         for (int i = 0; i < Math.max(cells.size(), header.size()); i++) {
             String cell = i < cells.size() ? cells.get(i) : null;
             if (i >= header.size() || header.get(i) == null) {
-                if (!isBlank(cell)) {
-                    throw new IllegalArgumentException(
-                            "cell " + (i + 1) + " has no header; quote cells with a separator");
-                }
+                require(isBlank(cell), "a cell has no header; quote cells that contain the separator");
             } else if (i >= cells.size()) {
                 throw new IllegalArgumentException("too few cells: the row ends before column '" + header.get(i) + "'");
             } else if (cell != null && !paths.get(i).isEmpty()) {

@@ -1,103 +1,166 @@
 package io.dsfm.ratis.cli;
 
+import static io.dsfm.ratis.cli.RowFile.require;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.Descriptors.Descriptor;
 import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.EncodedText;
-import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.statemachine.TextFormat;
+import java.io.BufferedReader;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** {@code dsfm submit --file}: checks the file against the schema and the checkpoint, loads the rest, and reports. */
-record FileLoad(DsfmCommand command, GroupOptions group, LoadOptions options, int window) {
-    ExitCode run(String method, boolean json) throws Exception {
-        Path file = options.file;
-        Path state = options.state == null ? Path.of(file + ".load") : options.state;
+final class FileLoad {
+    private static final Charset WESTERN = Charset.forName("windows-1252");
+
+    /** Text in Windows-1252 whose bytes mean the same in the other common code pages, or no likely word. */
+    private static final Pattern SURELY_WESTERN = Pattern.compile(
+            "(?!.*\\P{ASCII}{3})(?:[\\p{ASCII}äöüßÄÖÜáéíóúÁÉÍÓÚâîôëçÇàåÀÅ€§°©®«»’\\xa0]|ñ(?=[aeiouáéíóú])|ão"
+                    + "|(?<=[a-zA-Z&&[^aeiouyAEIOUY]])[èø](?![aeiouyáéí])|(?<!\\pL)[„“‘–—]|[£“”…](?!\\pL))*+");
+
+    @Option(names = "--file", required = true, paramLabel = "FILE", description = "A CSV or JSON Lines file to load.")
+    private Path file;
+
+    @Option(names = "--state", paramLabel = "DIR", description = "For progress and rejections (default: FILE.load).")
+    private @Nullable Path state;
+
+    @Option(names = "--ignore", split = ",", paramLabel = "COLUMN", description = "Columns to leave out.")
+    List<String> ignored = new ArrayList<>();
+
+    @Option(names = "--encoding", paramLabel = "NAME", description = "For example windows-1250 (default: detected).")
+    private @Nullable Charset encoding;
+
+    @Option(names = "--decimal", paramLabel = "MARK", description = "The decimal mark in CSV cells: point or comma.")
+    CsvCells.@Nullable Decimal decimal;
+
+    @Option(names = "--time-zone", paramLabel = "ZONE", description = "The zone of CSV times without an offset.")
+    @Nullable
+    ZoneId zone;
+
+    ExitCode run(GroupCommand command, String method, int window, boolean json) throws Exception {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw command.usageError(
-                    "'" + file + "' is not a readable file; a load cannot resume from a pipe or standard input");
+            throw command.usageError("'" + file + "' is not a readable file; a load cannot resume from a pipe");
         }
-        try (LoadStore store = new LoadStore(state)) {
-            return load(method, store, state, json);
+        state = state == null ? Path.of(file + ".load") : state;
+        try (var lock = new FileOutputStream(Files.createDirectories(state) + "/lock")) {
+            require(lock.getChannel().tryLock() != null, "another process is loading it: state=" + state);
+            DurableFile.force(state.resolve(".."));
+            LoadStore at = load(command, method, window);
+            String text = json ? "{\"rows\":%s,\"accepted\":%s,\"rejected\":%s}" : "rows=%s, accepted=%s, rejected=%s";
+            command.print(text.formatted(at.total, at.accepted, at.rejected));
+            if (at.rejected > 0) {
+                command.printError("correct the rejected rows in " + at.rejections + ", and load that file");
+            }
+            return at.rejected > 0 ? ExitCode.ROWS_REJECTED : ExitCode.OK;
         } catch (IllegalArgumentException e) {
             throw new CommandException(ExitCode.USAGE, "cannot load " + file + ": " + e.getMessage(), e);
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "cannot keep the load's state in " + state + " (--state names another directory): " + e,
-                    e);
+            String advice = "; --state names another directory, but an empty one starts from the first row";
+            throw new CommandException(ExitCode.FAILED, "cannot keep the progress in " + state + ": " + e + advice, e);
         }
     }
 
-    private ExitCode load(String method, LoadStore store, Path state, boolean json) throws Exception {
-        var modified = Files.getLastModifiedTime(options.file);
+    private LoadStore load(GroupCommand command, String method, int window) throws Exception {
+        GroupOptions group = command.group;
         String content = checksum();
-        GroupHistory.Answer node;
-        try (var nodes = new GroupHistory(group, NodeRequests.application(group))) {
-            node = nodes.ask(HistoryRequest.newBuilder().setSchemaOf(0).build(), GroupHistory.Answer::isFromLeader)
-                    .get(0);
-        }
+        String application = NodeRequests.application(group); // waits for nodes that are starting
         Status leader = GroupLeader.status(group);
         String groupId = leader.getGroupIdentity();
-        var at = store.open(Map.of("file", content, "method", method, "options", options.reading(), "group", groupId));
-        if (at.schema.length == 0 && node.history().getSchemasCount() > 0) {
-            at.schema = node.history().getSchemas(0).getSchema().toByteArray();
-            at.maxInputBytes = node.node().getMaxInputBytes();
-            at.sequence = leader.getReleasedSequence();
+        String options =
+                "ignore=" + ignored + ", encoding=" + encoding + ", decimal=" + decimal + ", time-zone=" + zone;
+        var at = LoadStore.open(state, Map.of("file", content, "method", method, "options", options, "group", groupId));
+        if (at.schema.length == 0) {
+            try (var nodes = new GroupHistory(group, application)) {
+                var active = HistoryRequest.newBuilder().setSchemaOf(0).build();
+                var node = nodes.ask(active, GroupHistory.Answer::isFromLeader).get(0);
+                var schemas = node.history().getSchemasList();
+                at.schema = schemas.isEmpty()
+                        ? at.schema
+                        : schemas.get(0).getSchema().toByteArray();
+                at.maxInputBytes = node.node().getMaxInputBytes();
+                at.sequence = leader.getReleasedSequence();
+            }
         }
-        RequestEncoder encoder = encoder(at.schema, method);
-        long total = RowFile.check(encoder.method().getInputType(), options);
-        long before = at.accepted + at.rejected;
-        Path rejected;
-        try (var in = EncodedText.strictReader(Files.newInputStream(options.file), options.encoding)) {
-            RowFile rows = RowFile.of(in, encoder.method().getInputType(), options);
-            rejected = state.resolve(rows instanceof CsvFile ? "rejected.csv" : "rejected.jsonl");
-            if (before < total) {
-                store.openRejections(rejected, at.rejectedBytes);
+        RequestEncoder encoder = RequestEncoder.of(at.schema, method);
+        at.total = check(encoder.method().getInputType(), command);
+        try (var in = reader()) {
+            RowFile rows = RowFile.of(in, encoder.method().getInputType(), this);
+            at.rejections = state.resolve(rows instanceof CsvFile ? "rejected.csv" : "rejected.jsonl");
+            if (at.rows() < at.total) {
                 group.restartDeadline();
                 var session = new ClientOptions(
                         group.addresses(), group.group(), at.clientId, window, group.deadline(), group.tls(), groupId);
-                new RowSender(rows, encoder, store, at, total, command::printError).run(group, session);
-            } else if (total > 0) {
+                new RowSender(rows, encoder, at, command::printError).run(group, session);
+            } else if (at.total > 0) {
                 command.printError("already loaded, so nothing was sent; to send every row again, delete " + state);
             }
         }
-        if (!modified.equals(Files.getLastModifiedTime(options.file)) && !content.equals(checksum())) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "the file changed during the load; 'dsfm tail' shows what was executed: client=" + at.clientId);
+        if (!content.equals(checksum())) {
+            String advice = "'dsfm tail' shows what was executed: client=" + at.clientId;
+            throw new CommandException(ExitCode.FAILED, "the file changed during the load; " + advice);
         }
-        String summary = json ? "{\"rows\":%s,\"accepted\":%s,\"rejected\":%s}" : "rows=%s, accepted=%s, rejected=%s";
-        command.print(summary.formatted(total, at.accepted, at.rejected));
-        if (at.rejected > 0) {
-            command.printError("correct the rejected rows in " + rejected + ", and load that file");
+        return at;
+    }
+
+    /** Reads the whole file, so that broken quoting or encoding stops a load before its first row. Counts the rows. */
+    private long check(Descriptor type, GroupCommand command) throws IOException {
+        try (var bytes = Files.newInputStream(file);
+                var in = reader()) {
+            boolean isPacked = HexFormat.of().formatHex(bytes.readNBytes(4)).matches("504b0304|d0cf11e0|1f8b.*");
+            require(!isPacked, "a workbook (.xlsx, .xls, .ods) or an archive; save it as CSV UTF-8");
+            long count = 0;
+            for (RowFile rows = RowFile.of(in, type, this); rows.next() != null; ) {
+                count++;
+            }
+            return count;
+        } catch (CharacterCodingException e) {
+            try (var in = EncodedText.reader(Files.newInputStream(file), charset());
+                    var western = EncodedText.reader(Files.newInputStream(file), WESTERN)) {
+                long before =
+                        in.lines().takeWhile(text -> !text.contains("\ufffd")).count();
+                String problem = "line " + (before + 1) + " is not " + charset();
+                require(
+                        encoding == null && western.lines().allMatch(SURELY_WESTERN.asMatchPredicate()),
+                        problem + "; save the file as UTF-8, or name its encoding, as in --encoding windows-1252");
+                command.printError(problem + ", so the file is read as " + WESTERN);
+            }
+            encoding = WESTERN;
+            return check(type, command);
         }
-        return at.rejected > 0 ? ExitCode.ROWS_REJECTED : ExitCode.OK;
+    }
+
+    private BufferedReader reader() throws IOException {
+        return EncodedText.reader(Files.newInputStream(file), charset(), CodingErrorAction.REPORT);
+    }
+
+    private Charset charset() {
+        return encoding == null ? UTF_8 : encoding;
     }
 
     private String checksum() throws IOException {
-        try (var in = new CheckedInputStream(Files.newInputStream(options.file), new CRC32C())) {
+        try (var in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
             long bytes = in.transferTo(OutputStream.nullOutputStream());
             return bytes + " bytes with CRC " + in.getChecksum().getValue();
         }
-    }
-
-    private static RequestEncoder encoder(byte[] schema, String name) {
-        TextFormat format = ApiPorts.textFormat(schema)
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "the group runs no service, or a version of dsfm that sends no schema; use 'dsfm submit -'"));
-        var commands = ApiPorts.commands(schema);
-        var method = CsvCells.find(commands, name);
-        if (method == null) {
-            throw new IllegalArgumentException("'" + name + "' is not a command of the service, accepted: "
-                    + commands.stream().map(each -> each.getName()).toList());
-        }
-        return new RequestEncoder(method, format);
     }
 }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.cli;
 
 import static com.google.protobuf.CodedOutputStream.computeByteArraySize;
 import static com.google.protobuf.CodedOutputStream.computeStringSize;
+import static io.dsfm.ratis.cli.RowFile.require;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Timestamp;
+import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.statemachine.TextFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -28,17 +30,23 @@ import org.jspecify.annotations.Nullable;
  * values are encoded here. Any other request goes to the text format, which also explains what is invalid.
  */
 record RequestEncoder(MethodDescriptor method, TextFormat format) {
-    private static final Pattern UTC =
-            Pattern.compile("([1-9]\\d{3})-(\\d\\d)-(\\d\\d)T(\\d\\d):(\\d\\d):(\\d\\d)(?:\\.(\\d{1,9}))?Z");
+    private static final Pattern TIME = Pattern.compile(
+            "([1-8]\\d{3})-(\\d\\d)-(\\d\\d)T(\\d\\d):(\\d\\d):(\\d\\d)(?:\\.(\\d{1,9}))?(Z|.\\d\\d:\\d\\d)");
+
+    static RequestEncoder of(byte[] schema, String name) {
+        var commands = ApiPorts.commands(schema);
+        require(!commands.isEmpty(), "the group runs no service, or an older dsfm; use 'dsfm submit -'");
+        var method = CsvCells.find(commands, name);
+        var names = commands.stream().map(MethodDescriptor::getName).toList();
+        require(method != null, "'" + name + "' is not a command of the service, accepted: " + names);
+        return new RequestEncoder(method, ApiPorts.textFormat(schema).orElseThrow());
+    }
 
     byte[] encode(JsonNode request) throws IOException {
         byte[] body;
         try {
-            body = tryMessage(method.getInputType(), request);
-        } catch (IllegalArgumentException | DateTimeException e) {
-            body = null;
-        }
-        if (body == null) {
+            body = message(method.getInputType(), request);
+        } catch (IllegalArgumentException | DateTimeException uncommon) {
             return format.parseInput(method.getName() + " " + request);
         }
         byte[] input = new byte[computeStringSize(1, method.getName()) + computeByteArraySize(2, body)];
@@ -88,37 +96,36 @@ record RequestEncoder(MethodDescriptor method, TextFormat format) {
         return text.length() > start && text.length() < 30;
     }
 
-    private static byte @Nullable [] tryMessage(Descriptor type, JsonNode json) throws IOException {
-        if (!json.isObject() || type.getFullName().startsWith("google.protobuf.")) {
-            return null;
-        }
+    private static byte[] message(Descriptor type, JsonNode json) throws IOException {
+        require(json.isObject() && !type.getFullName().startsWith("google.protobuf."), "no plain message");
         var bytes = new ByteArrayOutputStream();
         CodedOutputStream out = CodedOutputStream.newInstance(bytes, 64);
         int oneofs = 0;
         for (var member : json.properties()) {
             FieldDescriptor field = field(type, member.getKey());
             JsonNode value = member.getValue();
-            if (field == null
-                    || field.isMapField()
-                    || field.isRepeated() != value.isArray()
-                    || (field.getRealContainingOneof() != null && ++oneofs > 1)
-                    || (!member.getKey().equals(field.getName()) && json.has(field.getName()))) {
-                return null;
-            }
+            require(field != null && !field.isMapField() && field.isRepeated() == value.isArray(), "no plain field");
+            require(field.getRealContainingOneof() == null || ++oneofs == 1, "may exclude another field");
+            require(member.getKey().equals(field.getName()) || !json.has(field.getName()), "duplicate");
             for (int i = 0; i < (value.isArray() ? value.size() : 1); i++) {
-                if (!tryValue(out, field, value.isArray() ? value.get(i) : value)) {
-                    return null;
-                }
+                write(out, field, value.isArray() ? value.get(i) : value);
             }
         }
         out.flush();
         return bytes.toByteArray();
     }
 
-    /** Writes a value. If this returns false or throws, the output is unusable. */
-    private static boolean tryValue(CodedOutputStream out, FieldDescriptor field, JsonNode json) throws IOException {
+    private static void write(CodedOutputStream out, FieldDescriptor field, JsonNode json) throws IOException {
         int number = field.getNumber();
         String text = json.asText();
+        boolean isCommon = switch (field.getJavaType()) {
+            case INT, LONG, FLOAT, DOUBLE -> isPlainNumber(text, true);
+            case BOOLEAN -> text.equals("true") || text.equals("false");
+            case STRING, BYTE_STRING -> json.isTextual() && new String(text.getBytes(UTF_8), UTF_8).equals(text);
+            case ENUM -> json.isTextual() && field.getEnumType().findValueByName(text) != null;
+            case MESSAGE -> true;
+        };
+        require(isCommon, "an uncommon value, such as a lone surrogate");
         switch (field.getType()) {
             case INT32 -> out.writeInt32(number, Integer.parseInt(text));
             case INT64 -> out.writeInt64(number, Long.parseLong(text));
@@ -127,49 +134,25 @@ record RequestEncoder(MethodDescriptor method, TextFormat format) {
             case SINT64 -> out.writeSInt64(number, Long.parseLong(text));
             case FLOAT -> out.writeFloat(number, Float.parseFloat(text));
             case DOUBLE -> out.writeDouble(number, Double.parseDouble(text));
-            case BOOL -> {
-                out.writeBool(number, text.equals("true"));
-                return text.equals("true") || text.equals("false");
-            }
-            case STRING -> {
-                byte[] bytes = text.getBytes(UTF_8);
-                out.writeByteArray(number, bytes);
-                return json.isTextual() && new String(bytes, UTF_8).equals(text); // not with a lone surrogate
-            }
-            case BYTES -> {
-                out.writeByteArray(number, Base64.getDecoder().decode(text));
-                return json.isTextual();
-            }
-            case ENUM -> {
-                var constant = field.getEnumType().findValueByName(text);
-                out.writeEnum(number, constant == null ? 0 : constant.getNumber());
-                return constant != null && json.isTextual();
-            }
-            case MESSAGE -> {
-                byte[] bytes = isTimestamp(field) ? tryTimestamp(text) : tryMessage(field.getMessageType(), json);
-                out.writeByteArray(number, bytes == null ? new byte[0] : bytes);
-                return bytes != null;
-            }
-            default -> {
-                return false;
-            }
+            case BOOL -> out.writeBool(number, text.equals("true"));
+            case STRING -> out.writeByteArray(number, text.getBytes(UTF_8));
+            case BYTES -> out.writeByteArray(number, Base64.getDecoder().decode(text));
+            case ENUM ->
+                out.writeEnum(number, field.getEnumType().findValueByName(text).getNumber());
+            case MESSAGE ->
+                out.writeByteArray(number, isTimestamp(field) ? time(text) : message(field.getMessageType(), json));
+            default -> throw new IllegalArgumentException("an uncommon type");
         }
-        return isPlainNumber(text, true);
     }
 
-    private static byte @Nullable [] tryTimestamp(String text) {
-        var time = UTC.matcher(text);
-        if (!time.matches()) {
-            return null;
-        }
+    private static byte[] time(String text) {
+        var time = TIME.matcher(text);
+        require(time.matches(), "an uncommon time");
         int[] parts = new int[6];
         Arrays.setAll(parts, i -> Integer.parseInt(time.group(i + 1)));
         var local = LocalDateTime.of(parts[0], parts[1], parts[2], parts[3], parts[4], parts[5]);
         int nanos = time.group(7) == null ? 0 : Integer.parseInt(time.group(7) + "00000000", 0, 9, 10);
-        return Timestamp.newBuilder()
-                .setSeconds(local.toEpochSecond(ZoneOffset.UTC))
-                .setNanos(nanos)
-                .build()
-                .toByteArray();
+        var stamp = Timestamp.newBuilder().setSeconds(local.toEpochSecond(ZoneOffset.of(time.group(8))));
+        return stamp.setNanos(nanos).build().toByteArray();
     }
 }

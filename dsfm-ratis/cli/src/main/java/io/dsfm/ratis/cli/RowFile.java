@@ -6,13 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import io.dsfm.ratis.config.EncodedText;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,60 +38,31 @@ interface RowFile {
     String rejected(Row row, String reason, boolean isFirst);
 
     /** Detects the format from the content, and checks the columns. The caller closes the reader. */
-    static RowFile of(BufferedReader in, Descriptor type, LoadOptions options) throws IOException {
+    static RowFile of(BufferedReader in, Descriptor type, FileLoad options) throws IOException {
         CharBuffer head = CharBuffer.allocate(1 << 16);
         in.mark(head.capacity() + 1);
         while (head.hasRemaining() && in.read(head) >= 0) {
             // a read may return only the first few characters
         }
-        String first = head.flip()
-                .toString()
-                .lines()
-                .filter(line -> !line.matches("[\\s,;\"]*"))
-                .findFirst()
-                .orElse("");
         in.reset();
-        if (first.matches("\\s*(\\[.*|\\{\\s*)")) {
-            throw new IllegalArgumentException("a JSON document, accepted: JSON Lines, with one object per line");
-        }
+        var lines = head.flip().toString().lines().filter(line -> !line.matches("[\\s,;\"]*"));
+        String first = lines.findFirst().orElse("");
+        require(!first.matches("\\s*(\\[.*|\\{\\s*)"), "a JSON document, accepted: JSON Lines, one object per line");
         return first.isEmpty() || first.strip().startsWith("{")
                 ? new JsonLinesFile(in, first, type, options.ignored)
                 : new CsvFile(in, first, type, options);
     }
 
-    /** Reads the whole file, so that broken quoting or encoding stops a load before its first row. Counts the rows. */
-    static long check(Descriptor type, LoadOptions options) throws IOException {
-        try (var in = Files.newInputStream(options.file)) {
-            if (HexFormat.of().formatHex(in.readNBytes(4)).matches("504b0304|d0cf11e0|1f8b.*")) {
-                throw new IllegalArgumentException(
-                        "a workbook (.xlsx, .xls, .ods) or an archive; save it as CSV UTF-8");
-            }
-        }
-        try (var in = EncodedText.strictReader(Files.newInputStream(options.file), options.encoding)) {
-            long count = 0;
-            for (RowFile rows = of(in, type, options); rows.next() != null; ) {
-                count++;
-            }
-            return count;
-        } catch (CharacterCodingException e) {
-            try (var in = EncodedText.reader(Files.newInputStream(options.file), options.encoding)) {
-                long line =
-                        in.lines().takeWhile(text -> !text.contains("\ufffd")).count() + 1;
-                throw new IllegalArgumentException(
-                        "line " + line + " is not " + options.encoding
-                                + "; save the file as UTF-8, or name its encoding, as in --encoding windows-1252",
-                        e);
-            }
-        }
-    }
-
     static IllegalArgumentException unknownColumn(String name, Descriptor type) {
+        var names = type.getFields().stream().map(FieldDescriptor::getName).toList();
         return new IllegalArgumentException(
                 "unknown column '%.80s' in the first row, accepted: a header with the fields %s; --ignore leaves a column out"
-                        .formatted(
-                                name,
-                                type.getFields().stream()
-                                        .map(FieldDescriptor::getName)
-                                        .toList()));
+                        .formatted(name, names));
+    }
+
+    static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
     }
 }

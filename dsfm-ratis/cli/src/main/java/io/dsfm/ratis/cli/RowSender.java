@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.ResultStream;
@@ -39,38 +40,26 @@ final class RowSender {
 
     private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long DRAIN_SECONDS = 5;
+    private static final int UNSAVED_CHARS_MAX = 1 << 20;
     private static final String RESUME = "; run the same command to resume";
 
     /** A row with its input, or else with the reason why it has none. */
-    private record Call(
-            RowFile.Row row,
-            byte @Nullable [] input,
-            @Nullable String problem) {}
+    private record Call(RowFile.Row row, byte @Nullable [] input, String problem) {}
 
     private record Pending(Call call, @Nullable Future<Result> result) {}
 
     private final RowFile rows;
     private final RequestEncoder encoder;
-    private final LoadStore store;
-    private final LoadStore.Checkpoint at;
-    private final long total;
+    private final LoadStore at;
     private final Consumer<String> progress;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private long savedNanos = System.nanoTime();
     private volatile boolean isStopping;
 
-    RowSender(
-            RowFile rows,
-            RequestEncoder encoder,
-            LoadStore store,
-            LoadStore.Checkpoint at,
-            long total,
-            Consumer<String> progress) {
+    RowSender(RowFile rows, RequestEncoder encoder, LoadStore at, Consumer<String> progress) {
         this.rows = rows;
         this.encoder = encoder;
-        this.store = store;
         this.at = at;
-        this.total = total;
         this.progress = progress;
     }
 
@@ -97,6 +86,9 @@ final class RowSender {
             save();
             throw new CommandException(ExitCode.UNREACHABLE, "the group gave no result within --deadline" + RESUME, e);
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof RefusedException && pending.isEmpty()) {
+                at.leaveSession();
+            }
             save();
             throw new CommandException(
                     FailureReport.exitCode(e.getCause()), e.getCause().getMessage() + RESUME, e);
@@ -107,11 +99,16 @@ final class RowSender {
 
     /** Moves past the rows that were executed. {@code lastNumber} is 0 if the session has expired. */
     private void resume(GroupOptions group, ClientOptions session, long lastNumber) throws Exception {
-        long endSequence = executedSequence(group);
+        Status leader = GroupLeader.status(group);
+        if (!leader.getLeaderReady()) {
+            throw new CommandException(ExitCode.UNREACHABLE, "the leader has just changed" + RESUME);
+        }
+        var executed = leader.getInstancesList().stream().mapToLong(each -> each.getSequence());
+        long endSequence = executed.reduce(leader.getReleasedSequence(), Math::max); // covers the fenced process
         requireHistory((at.accepted == 0 || endSequence >= at.sequence)
                 && (lastNumber == 0 || lastNumber >= at.requestNumber));
         long line = 0;
-        for (long i = 0; i < at.accepted + at.rejected; i++) {
+        for (long i = 0; i < at.rows(); i++) {
             line = rows.next().line();
         }
         if (lastNumber == 0 ? !at.inFlight : lastNumber == at.requestNumber) {
@@ -135,24 +132,12 @@ final class RowSender {
                 }
             }
         } catch (StreamEndedException e) {
-            throw new CommandException(
-                    e.missing() == null ? ExitCode.FAILED : ExitCode.NOT_PERMITTED,
+            String message =
                     "cannot resume without the result stream: %s%nThe rows through line %s are recorded, and %s more were sent with an unknown result. Check those, and load the rest from a new file."
                             .formatted(
-                                    e.getMessage(), line, lastNumber == 0 ? "possibly" : lastNumber - at.requestNumber),
-                    e);
+                                    e.getMessage(), line, lastNumber == 0 ? "possibly" : lastNumber - at.requestNumber);
+            throw new CommandException(e.missing() == null ? ExitCode.FAILED : ExitCode.NOT_PERMITTED, message, e);
         }
-    }
-
-    /** Returns a sequence that covers everything that was executed before this call. */
-    private static long executedSequence(GroupOptions group) throws Exception {
-        Status leader = GroupLeader.status(group);
-        if (!leader.getLeaderReady()) {
-            throw new CommandException(ExitCode.UNREACHABLE, "the leader has just changed" + RESUME);
-        }
-        return leader.getInstancesList().stream()
-                .mapToLong(each -> each.getSequence())
-                .reduce(leader.getReleasedSequence(), Math::max);
     }
 
     private void recover(StreamResult result) throws IOException, CommandException {
@@ -180,9 +165,10 @@ final class RowSender {
     }
 
     private void send(GroupClient client, ClientOptions session) throws Exception {
+        long before = at.requestNumber; // the first call goes alone, so that a denial leaves no row in doubt
         for (Call call = next(); call != null && !isStopping; call = next()) {
             Future<Result> result = null;
-            while (pending.size() >= session.window()
+            while (pending.size() >= (at.requestNumber == before ? 1 : session.window())
                     || (call.input != null && (result = client.trySubmit(call.input, PATIENT)) == null)) {
                 settleOldest(session.deadline());
             }
@@ -213,7 +199,7 @@ final class RowSender {
         try {
             byte[] input = encoder.encode(rows.request(row));
             return input.length <= at.maxInputBytes
-                    ? new Call(row, input, null)
+                    ? new Call(row, input, "")
                     : new Call(row, null, "too large: bytes=" + input.length + ", accepted: " + at.maxInputBytes);
         } catch (JsonProcessingException e) {
             return new Call(row, null, "malformed JSON: " + e.getOriginalMessage());
@@ -226,19 +212,19 @@ final class RowSender {
         if (rejection == null) {
             at.accepted++;
         } else {
-            at.rejectedBytes = store.reject(rows.rejected(call.row, rejection, at.rejected == 0));
+            at.unsavedRejections.append(rows.rejected(call.row, rejection, at.rejected == 0));
             if (at.rejected++ == 0) {
                 progress.accept("first rejected row: line " + call.row.line() + ": " + rejection);
             }
         }
-        if (System.nanoTime() - savedNanos > CHECKPOINT_NANOS) {
+        if (System.nanoTime() - savedNanos > CHECKPOINT_NANOS || at.unsavedRejections.length() > UNSAVED_CHARS_MAX) {
             save();
         }
     }
 
     private void save() throws IOException {
-        store.save(at);
+        at.save();
         savedNanos = System.nanoTime();
-        progress.accept((at.accepted + at.rejected) + " of " + total + " rows, " + at.rejected + " rejected");
+        progress.accept(at.rows() + " of " + at.total + " rows, " + at.rejected + " rejected");
     }
 }

@@ -35,7 +35,7 @@ final class SubmitCommand extends GroupCommand {
     private TextOptions text;
 
     @ArgGroup(exclusive = false, heading = "Loading a file:%n")
-    private @Nullable LoadOptions load;
+    private @Nullable FileLoad load;
 
     @Option(
             names = "--client-id",
@@ -65,9 +65,7 @@ final class SubmitCommand extends GroupCommand {
             if (clientId != null) {
                 throw usageError("--client-id cannot be used with --file, because a load keeps its own id");
             }
-            return new FileLoad(this, group, load, window)
-                    .run(String.join(" ", words), text.json())
-                    .code();
+            return load.run(this, String.join(" ", words), window, text.json()).code();
         }
         try (Formats formats = text.formats(group)) {
             return submit(id, formats.active(), new ResultText(formats, text.json()));

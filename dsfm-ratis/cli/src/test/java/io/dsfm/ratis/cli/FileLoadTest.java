@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.embedded.EmbeddedNode;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -43,6 +46,7 @@ class FileLoadTest {
     Path folder;
 
     private Path file;
+    private String target = address;
     private final List<String> expected = new ArrayList<>();
     private final List<String> rejectedLines = new ArrayList<>();
 
@@ -102,6 +106,71 @@ class FileLoadTest {
     }
 
     @Test
+    void readsWindows1252AsIs() throws Exception {
+        String text = "Zoë Müller – “Größe” O’Neil Muñoz São Hélène Søren £5 5€";
+        write("note\n" + text, "windows-1252");
+
+        assertThat(load(0).err()).contains("read as windows-1252");
+        assertThat(EXECUTED).containsExactly(request("{\"note\":\"" + text + "\"}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Dvořák,cp1250",
+        "Gdańsk,cp1250",
+        "Łukasz,cp1250",
+        "вода,cp1251",
+        "Işık,cp1254",
+        "Muñoz,MacRoman",
+        "Köln,cp850",
+        "東京,SJIS",
+        "ZoÃ« Zoë,cp1252"
+    })
+    void doesNotGuessOtherOrMixedEncodings(String text, String encoding) throws Exception {
+        write("note\n" + text, encoding);
+
+        assertThat(load(2).err()).contains("line 2", "--encoding");
+        load(0, "--encoding=" + encoding);
+        assertThat(EXECUTED).containsExactly(request("{\"note\":\"" + text + "\"}"));
+    }
+
+    @Test
+    void leavesNoRowInDoubtAfterADenial() throws Exception {
+        Certificates certificates = Certificates.in(folder.resolve("tls"));
+        var tls = certificates.node("seats", "n1", NodeConfig.ClientCertificates.REQUIRED);
+        List<Integer> ports = FreePorts.find(2);
+        target = "127.0.0.1:" + ports.get(1);
+        writeRows(Set.of());
+        try (var secure = EmbeddedNode.builder()
+                .group("seats")
+                .node("n1")
+                .dataDirectory(folder.resolve("data"))
+                .member("n1", "127.0.0.1:" + ports.get(0), target)
+                .set(Map.of("tls.certificate", "" + tls.certificate(), "tls.key", "" + tls.key()))
+                .set(Map.of("tls.trust", "" + tls.trust(), "tls.client-certificates", "required"))
+                .set(Map.of("permissions.0.name", "reader", "permissions.0.may", "query"))
+                .set(Map.of("permissions.1.name", "clerk", "permissions.1.may", "submit"))
+                .set(Map.of("permissions.2.name", "loader", "permissions.2.may", "submit"))
+                .set("permissions.2.methods", "AddSeat")
+                .variants(new SeatRecorder(EXECUTED::add))
+                .start()) {
+            secure.awaitReady(Duration.ofMinutes(1));
+            for (String name : List.of("reader", "clerk", "loader")) {
+                certificates.client(name);
+                load(
+                        name.equals("loader") ? 9 : 6,
+                        "--tls-trust=" + tls.trust(),
+                        "--tls-certificate=" + certificates.certificate(name),
+                        "--tls-key=" + certificates.key(name));
+            }
+        }
+
+        target = address;
+        assertThat(load(2).err()).contains("the group changed");
+        assertThat(EXECUTED).isEqualTo(expected);
+    }
+
+    @Test
     void loadsADumpWithTheSameValues() throws Exception {
         String json = """
                 {"id":"-9007199254740993","owner_name":"=A1,\\r\\n\\"x\\" ","price":1.234,"kind":"FRONT_ROW","code":"+w==",
@@ -126,8 +195,8 @@ class FileLoadTest {
         write(
                 "next.id;price;at;note\n1.000;;;\n;1.234;;=é\n;;2026-07-01 12:00;\n1,23E+11;;;\n;;01/02/2026;\n;;;1,23E+11\n;;2026-10-25 02:30;\n1\n1;;;;x\n",
                 "windows-1252");
-        assertThat(load(2).err()).contains("line 3", "--encoding");
-        load(9, "--encoding=windows-1252");
+        assertThat(load(2, "--encoding=UTF-8").err()).contains("line 3", "--encoding");
+        load(9);
         assertThat(EXECUTED).isEmpty();
         assertThat(state("rejected.csv"))
                 .content(UTF_8)
@@ -285,7 +354,7 @@ class FileLoadTest {
 
     private String[] arguments(String... options) {
         return Stream.concat(
-                        Stream.of("submit", "-n", address, "--deadline=60s", "--file=" + file, "AddSeat"),
+                        Stream.of("submit", "-n", target, "--deadline=60s", "--file=" + file, "AddSeat"),
                         Stream.of(options))
                 .toArray(String[]::new);
     }

@@ -38,7 +38,8 @@ public final class EncodedText {
         return reader(in, fallback, CodingErrorAction.REPLACE);
     }
 
-    private static BufferedReader reader(InputStream in, Charset fallback, CodingErrorAction onError)
+    /** Like {@link #reader(InputStream, Charset)}, with a choice of what malformed input causes. */
+    public static BufferedReader reader(InputStream in, Charset fallback, CodingErrorAction onError)
             throws IOException {
         byte[] head = new byte[HEAD_BYTES];
         int length = 0;
@@ -49,11 +50,6 @@ public final class EncodedText {
         InputStream begin = new ByteArrayInputStream(head, form.markBytes, length - form.markBytes);
         var decoder = form.charset.newDecoder().onMalformedInput(onError).onUnmappableCharacter(onError);
         return new BufferedReader(new InputStreamReader(new SequenceInputStream(begin, in), decoder));
-    }
-
-    /** Like {@link #reader(InputStream, Charset)}, but reading fails on malformed input. */
-    public static BufferedReader strictReader(InputStream in, Charset fallback) throws IOException {
-        return reader(in, fallback, CodingErrorAction.REPORT);
     }
 
     /** Returns the encoding of a whole file that starts with a byte order mark or an ASCII character. */
