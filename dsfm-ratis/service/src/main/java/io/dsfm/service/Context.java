@@ -23,10 +23,21 @@ public interface Context {
     /**
      * Who made the call, as the node authenticated it: the name in a client's certificate, or {@code token:} and the subject of
      * a bearer token. Empty in a timer handler, for an anonymous client, and unless the nodes' {@code callers} setting is on.
-     * This is the only method that a query can use.
+     * A query can use only this method and {@link #requireCaller}.
      */
     default String caller() {
         return "";
+    }
+
+    /** Like {@link #caller}, but rejects a call without one. Use it for ownership, since all empty callers are equal. */
+    default String requireCaller() {
+        String name = caller();
+        if (name.isEmpty()) {
+            throw new Rejection(
+                    Code.PERMISSION_DENIED,
+                    "the call is anonymous: use a bearer token, or a client certificate and 'callers: on' on the nodes");
+        }
+        return name;
     }
 
     /** The input's sequence. All inputs of a group, including timers and rejected calls, are numbered 1, 2, 3 and so on. */

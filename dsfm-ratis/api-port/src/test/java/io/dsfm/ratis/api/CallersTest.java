@@ -22,6 +22,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.dsfm.ratis.access.MethodGuard;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.NotPermittedException;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.cluster.Certificates;
@@ -32,7 +33,10 @@ import io.dsfm.ratis.config.NodeConfigWriter;
 import io.dsfm.ratis.config.Right;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
-import io.dsfm.ratis.preflight.MethodCheck;
+import io.dsfm.ratis.node.backup.Restore;
+import io.dsfm.ratis.node.backup.RestorePoint;
+import io.dsfm.ratis.preflight.ExposureCheck;
+import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.service.Rejection;
@@ -43,6 +47,8 @@ import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.grpc.TlsChannelCredentials;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -86,6 +92,7 @@ final class CallersTest {
     private List<NodeConfig> group;
     private HttpServer issuer;
     private Path directory;
+    private String tokens;
     private volatile ECKey key;
     private volatile boolean isIssuerDown;
 
@@ -100,9 +107,9 @@ final class CallersTest {
             exchange.close();
         });
         issuer.start();
-        String tokens = "tokens: {issuer: i, audience: a, keys: 'http://127.0.0.1:"
+        tokens = "variants: [heap]\ntokens: {issuer: i, audience: a, keys: 'http://127.0.0.1:"
                 + issuer.getAddress().getPort() + "/'}\n";
-        group = start("plain", 2, "variants: [heap]\n" + tokens + PERMISSIONS);
+        group = start("plain", 2, tokens + PERMISSIONS);
     }
 
     private List<NodeConfig> start(String name, int size, String settings) throws Exception {
@@ -326,19 +333,97 @@ final class CallersTest {
     }
 
     @Test
-    void aMisspelledMethodStopsTheStartAndAFutureOneIsAWarning() throws Exception {
-        assertThatThrownBy(() -> MethodCheck.require(Set.of("cancel"), DESK::schema))
-                .hasMessageContaining("did you mean 'Cancel'");
-        MethodCheck.require(Set.of("Refund"), DESK::schema);
-        assertThat(MethodCheck.warnings(Set.of("Refund", "Cancel"), DESK::schema))
-                .singleElement()
-                .asString()
-                .contains("method=Refund");
+    void aNodeWithUnknownMethodsStartsAndWarns() throws Exception {
+        NodeConfig node = start("typos", 1, tokens + PERMISSIONS.replace("Cancel, Audit", "cancel, Book2"))
+                .get(0);
+
+        assertThat(json(node, "Cancel", token("ann"))).startsWith("403");
+        try (NodeClient admin = NodeClient.connect(node.self().clientAddress(), "test", Stub.TIMEOUT)) {
+            assertThat(admin.status().join().getWarningsList().toString())
+                    .contains("method=Book2", "did you mean 'Book'");
+        }
+    }
+
+    @Test
+    void methodsAreListedOnlyForAValidToken() throws Exception {
+        NodeConfig node = group.get(0);
+        assertThat(json(node, "None", token("ann"))).startsWith("404").contains("Book");
+        assertThat(json(node, "None", sign(newKey(), claims("ann")))).startsWith("401");
+        assertThat(post(node, "grpc.health.v1.Health/None", "none", "{}")).startsWith("401");
+        HttpRequest get = HttpRequest.newBuilder(
+                        URI.create("http://" + node.api().address()))
+                .build();
+        assertThat(http.send(get, HttpResponse.BodyHandlers.ofString()).body())
+                .contains("POST")
+                .doesNotContain("Book");
+    }
+
+    @Test
+    void theApiPortOfAGroupWithTlsCanBePlainText() throws Exception {
+        NodeConfig.Tls tls =
+                Certificates.in(directory.resolve("behind")).node("test", "n0", NodeConfig.ClientCertificates.REQUIRED);
+        String secure = "tls: {certificate: '%s', key: '%s', trust: '%s', client-certificates: required}\n"
+                .formatted(tls.certificate(), tls.key(), tls.trust());
+        NodeConfig node = start("behind", 1, secure + tokens.replace("}", ", api-tls: off}") + PERMISSIONS)
+                .get(0);
+
+        assertThat(json(node, "Book", token("ann"))).isEqualTo("200 \"token:ann\"");
+        assertThat(json(node, "Cancel", token("ann"))).startsWith("403");
+        try (Stub stub = new Stub(node.api().address())) {
+            assertThat(stub.call("desk.Desk/Book", EMPTY).end()).startsWith("UNAUTHENTICATED");
+        }
+    }
+
+    @Test
+    void permissionsOfTokensDoNotMakeDeployingSafe() throws Exception {
+        String text = NodeConfigWriter.format(group.get(0))
+                .replace("127.0.0.1:" + group.get(0).self().clientAddress().port(), "192.0.2.1:1");
+        NodeConfig open = NodeConfigReader.parse(text, directory.resolve("node.yaml"));
+
+        assertThatThrownBy(() ->
+                        ExposureCheck.requireSafeDeploy(open.with(open.network().withDeploy(true))))
+                .hasMessageContaining("could run code");
+    }
+
+    /** A retry returns the reply that the node has recomputed from its log. */
+    @Test
+    void aRestartAndARestoreReplayTheCaller() throws Exception {
+        NodeConfig node = start("original", 1, tokens).get(0);
+        long sequence = book(node, "ann", "k");
+        book(node, "bob", "k");
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        try (NodeClient admin = NodeClient.connect(node.self().clientAddress(), "test", Stub.TIMEOUT)) {
+            BackupPiece piece =
+                    admin.backup(admin.status().join().getLastLogIndex(), true).join();
+            piece.getData().writeTo(backup);
+            while (!piece.getLast()) {
+                piece = admin.backup(piece).join();
+                piece.getData().writeTo(backup);
+            }
+        }
+        String text = NodeConfigWriter.format(node)
+                .replace("original0", "restored0")
+                .replaceFirst("(?m)^group: .*", "group: again");
+        NodeConfig restored = NodeConfigReader.parse(text, directory.resolve("node.yaml"));
+        new Restore(restored, "test", DESK, List.of(), RestorePoint.END)
+                .run(new ByteArrayInputStream(backup.toByteArray()), directory);
+
+        for (NodeConfig next : List.of(node, restored)) {
+            nodes.remove(nodes.size() - 1).close();
+            nodes.add(DsfmNode.start(next, new StateMachineCatalog(List.of(DESK))));
+            assertThat(book(next, "ann", "k")).isEqualTo(sequence);
+            try (Stub stub = new Stub(next.api().address())) {
+                assertThat(grpc(stub, "Book", "authorization", token("ann"), "idempotency-key", "k"))
+                        .isEqualTo("token:ann");
+            }
+        }
     }
 
     @Test
     void theTestKitsCallAsAnyone() {
         try (ServiceTester desk = ServiceTester.of(Desk.class)) {
+            assertThatThrownBy(() -> desk.call("Cancel", EMPTY, StringValue.class))
+                    .hasMessageContaining("the call is anonymous");
             assertThat(desk.caller("ann").call("Book", EMPTY, StringValue.class).getValue())
                     .isEqualTo("ann");
             assertThat(desk.caller("bob").call("Who", EMPTY, StringValue.class).getValue())

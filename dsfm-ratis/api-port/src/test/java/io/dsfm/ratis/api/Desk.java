@@ -19,7 +19,7 @@ public final class Desk {
     }
 
     public StringValue cancel(Empty request, Context context) {
-        return StringValue.of(context.caller());
+        return StringValue.of(context.requireCaller());
     }
 
     public StringValue who(Empty request, Context context) {

@@ -65,8 +65,8 @@ final class ProcessProtocolPageTest {
                 assertThat(outputs(there, batch)).as("index %d", index).isEqualTo(outputs(here, batch));
                 assertThat(there.digest()).isEqualTo(here.digest());
             }
-            assertThat(there.query(new byte[0])).isEqualTo(here.query(new byte[0]));
-            assertThat(there.query(new byte[1])).isEqualTo(here.query(new byte[1]));
+            assertThat(there.query("", new byte[0])).isEqualTo(here.query("", new byte[0]));
+            assertThat(there.query("", new byte[1])).isEqualTo(here.query("", new byte[1]));
             assertThat(snapshot(there)).isEqualTo(snapshot(here));
 
             Replica restored = new Replica(machines.create(), OUTPUT_BYTES);

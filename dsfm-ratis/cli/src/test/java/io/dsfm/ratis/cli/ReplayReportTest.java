@@ -35,7 +35,7 @@ final class ReplayReportTest {
         text(Optional.of(new Difference.BetweenVariants(
                 42,
                 8,
-                new ReplayedInput(9, 3, "hi".getBytes(UTF_8)),
+                new ReplayedInput(9, 3, "hi".getBytes(UTF_8), ""),
                 Difference.Aspect.OUTPUT,
                 new Difference.Side("plain", output("yes"), 1, null),
                 new Difference.Side("other", output("no"), 2, null))));
@@ -64,7 +64,7 @@ final class ReplayReportTest {
         text(Optional.of(new Difference.BetweenVariants(
                 42,
                 8,
-                new ReplayedInput(0, 77, null),
+                new ReplayedInput(0, 77, null, ""),
                 Difference.Aspect.FAILURE,
                 new Difference.Side("plain", null, 0, "java.lang.Error: x"),
                 new Difference.Side("other", output("no"), 2, null))));
@@ -145,7 +145,7 @@ final class ReplayReportTest {
                 Optional.of(new Difference.BetweenVariants(
                         42,
                         8,
-                        new ReplayedInput(9, 3, new byte[] {1, 2}),
+                        new ReplayedInput(9, 3, new byte[] {1, 2}, ""),
                         Difference.Aspect.STATE,
                         new Difference.Side("plain", output("yes"), 1, null),
                         new Difference.Side("other", null, 0, "boom")))));

@@ -68,6 +68,7 @@ public final class CallerPolicy {
                 name, Permission.of(name, permissions), "name=" + name, name, name, methods(name, permissions));
     }
 
+    /** Reserving ignores case, so that naming the handler {@code cancel} does not leave the rpc {@code Cancel} open. */
     private @Nullable BiPredicate<Right, String> methods(String name, List<Permission> all) {
         if (reserved.isEmpty()) {
             return null;
@@ -76,7 +77,7 @@ public final class CallerPolicy {
         return (right, method) -> own.stream()
                 .anyMatch(each -> each.may().contains(right)
                         && (each.methods().isEmpty()
-                                ? !reserved.contains(method)
+                                ? reserved.stream().noneMatch(method::equalsIgnoreCase)
                                 : each.methods().contains(method)));
     }
 
@@ -91,7 +92,7 @@ public final class CallerPolicy {
     }
 
     /** Returns the caller of an authorized request, whose voucher may be empty. */
-    public static String callerOf(String voucher, String ofConnection) {
-        return voucher.isEmpty() ? ofConnection : voucher.substring(voucher.indexOf(' ') + 1);
+    public static String callerOf(String voucher, Caller client) {
+        return voucher.isEmpty() ? client.identity() : voucher.substring(voucher.indexOf(' ') + 1);
     }
 }

@@ -242,11 +242,6 @@ public final class Replica implements AutoCloseable {
     }
 
     /** Runs a query against the current state. Exceptions from the state machine propagate unwrapped. */
-    public byte[] query(byte[] query) {
-        return query("", query);
-    }
-
-    /** Answers a query of this caller. */
     public byte[] query(String caller, byte[] query) {
         inputs.calls.onEnter(MachineCall.Kind.QUERY);
         try {

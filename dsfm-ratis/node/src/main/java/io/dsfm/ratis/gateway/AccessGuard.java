@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authorizes the requests of one connection.
  *
- * <p>Threading: the connection's event loop, except for {@link #name}.
+ * <p>Threading: the connection's event loop, except for {@link #caller()}.
  */
 final class AccessGuard {
 
@@ -31,26 +31,8 @@ final class AccessGuard {
         caller = client;
     }
 
-    /** Returns the client's name, or an empty string if clients are not authenticated. */
-    String name() {
-        return caller.name();
-    }
-
     Caller caller() {
         return caller;
-    }
-
-    String keyOwner() {
-        return caller.keyOwner();
-    }
-
-    /** Returns why the client may not use a key of this owner, or null if it may. */
-    @Nullable
-    String whyNotKeyOf(String owner) {
-        if (owner.isEmpty() || caller.keyOwner().isEmpty() || owner.equals(caller.keyOwner())) {
-            return null;
-        }
-        return "only a node's certificate may use the idempotency keys of another caller: name=" + caller.keyOwner();
     }
 
     boolean maySubmit() {
@@ -143,7 +125,7 @@ final class AccessGuard {
     /** Records a denial that the node decided, such as the use of another client's id. */
     void onRefused(Refusal refusal) {
         if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
-            denials.add(refusal.getMissingRight(), name(), refusal.getDetail() + ", " + caller.description());
+            denials.add(refusal.getMissingRight(), caller.name(), refusal.getDetail() + ", " + caller.description());
         }
     }
 }

@@ -44,12 +44,12 @@ record CallGuard(NodeService node, AccessGuard guard, Denials denials) {
             refusal = checkMethod(Right.SUBMIT, request.input());
         }
         boolean hasCaller = request.hasVoucher() || !guard.caller().identity().isEmpty();
-        return refusal == null && hasCaller ? refusal(RefusalReason.KEYS_UNSUPPORTED, node.whyNoCallers()) : refusal;
+        return refusal == null && hasCaller ? node.refusalOfCallers() : refusal;
     }
 
     /** The refusal is temporary, because a restarted node's first call can overtake its handshake. */
     private Refusal.@Nullable Builder checkVoucher(String voucher) {
-        return guard.keyOwner().isEmpty() && node.isGenuine(voucher)
+        return guard.caller().keyOwner().isEmpty() && node.isGenuine(voucher)
                 ? null
                 : refusal(RefusalReason.BUSY, "only a node that is connected to this one may name a caller");
     }
@@ -64,12 +64,15 @@ record CallGuard(NodeService node, AccessGuard guard, Denials denials) {
 
     private Refusal.@Nullable Builder checkKey(SubmitReader request) {
         String owner = request.keyOwner();
-        String denial = owner.startsWith(Tokens.PREFIX) && !request.hasVoucher()
-                ? "the idempotency keys of a token can be used only with that token"
-                : guard.whyNotKeyOf(owner);
-        return denial != null
-                ? refusal(RefusalReason.INVALID, denial)
-                : refusal(RefusalReason.KEYS_UNSUPPORTED, node.whyNoKeys());
+        String own = guard.caller().keyOwner();
+        if (owner.startsWith(Tokens.PREFIX) && !request.hasVoucher()) {
+            return refusal(RefusalReason.INVALID, "the idempotency keys of a token can be used only with that token");
+        }
+        return owner.isEmpty() || own.isEmpty() || owner.equals(own)
+                ? refusal(RefusalReason.KEYS_UNSUPPORTED, node.whyNoKeys())
+                : refusal(
+                        RefusalReason.INVALID,
+                        "only a node's certificate may use the idempotency keys of another caller: name=" + own);
     }
 
     private static Refusal.@Nullable Builder refusal(RefusalReason reason, @Nullable String detail) {

@@ -7,6 +7,7 @@ import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.SessionOpened;
+import io.dsfm.ratis.tls.Caller;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,18 +55,8 @@ final class Connection implements OutcomeSink {
     }
 
     @Override
-    public String clientName() {
-        return guard.name();
-    }
-
-    @Override
-    public String keyOwner() {
-        return guard.keyOwner();
-    }
-
-    @Override
-    public String identity() {
-        return guard.caller().identity();
+    public Caller caller() {
+        return guard.caller();
     }
 
     /** Closes this connection because the client id is now attached to another one, which receives its results. */
@@ -253,7 +244,7 @@ final class Connection implements OutcomeSink {
     }
 
     String describeCaller() {
-        return "caller=" + (guard.name().isEmpty() ? "anonymous" : guard.name()) + ", address="
+        return "caller=" + (caller().name().isEmpty() ? "anonymous" : caller().name()) + ", address="
                 + channel.remoteAddress();
     }
 }

@@ -62,8 +62,8 @@ public interface NodeService {
         return null;
     }
 
-    /** Like {@link #whyNoKeys}, for inputs with a caller. */
-    default @Nullable String whyNoCallers() {
+    /** Returns the refusal of an input with a caller, or null if every member can read one. */
+    default Refusal.@Nullable Builder refusalOfCallers() {
         return null;
     }
 

@@ -4,6 +4,7 @@ import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.SessionOpened;
+import io.dsfm.ratis.tls.Caller;
 
 /**
  * Receives what the node sends to one client connection.
@@ -14,19 +15,9 @@ import io.dsfm.ratis.proto.SessionOpened;
  */
 public interface OutcomeSink {
 
-    /** Returns the name that owns the client's ids, or an empty string if clients are not authenticated. */
-    default String clientName() {
-        return "";
-    }
-
-    /** Returns the name that the client's idempotency keys belong to, unless a request names another. */
-    default String keyOwner() {
-        return "";
-    }
-
-    /** Returns the caller of requests without a voucher; empty if anonymous. */
-    default String identity() {
-        return "";
+    /** Returns the connection's client. */
+    default Caller caller() {
+        return Caller.ANYBODY;
     }
 
     /** Accepts a released result, which may be buffered until {@link #flush}. */

@@ -228,7 +228,7 @@ final class RequestAdapter {
         if (hasClients()) {
             long[] clientIds = gate.clients();
             for (long clientId : clientIds) {
-                gateway.owners().remove(new ClientKey(clientId, sink.clientName()), sink);
+                gateway.owners().remove(new ClientKey(clientId, sink.caller().name()), sink);
             }
             node.detach(clientIds, sink);
         }
@@ -303,7 +303,7 @@ final class RequestAdapter {
         }
         gateway.metrics().queries.mark();
         byte[] bytes = query.getQuery().toByteArray();
-        String caller = CallerPolicy.callerOf(query.getVoucher(), sink.identity());
+        String caller = CallerPolicy.callerOf(query.getVoucher(), sink.caller());
         if (query.hasTables()) {
             call(
                     id,
@@ -369,7 +369,8 @@ final class RequestAdapter {
 
     private @Nullable Refusal addClient(long clientId) {
         if (clientId > 0 && gate.tryAdd(clientId)) {
-            Connection before = gateway.owners().put(new ClientKey(clientId, sink.clientName()), sink);
+            Connection before =
+                    gateway.owners().put(new ClientKey(clientId, sink.caller().name()), sink);
             if (before != null && before != sink) {
                 before.onReplaced(clientId);
             }

@@ -17,7 +17,6 @@ public final class Requests {
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
     private int size;
     private boolean hasKeys;
-    private boolean hasVouchers;
 
     Requests(ByteBufAllocator allocator) {
         this.allocator = allocator;
@@ -30,7 +29,6 @@ public final class Requests {
         }
         size++;
         hasKeys |= request.hasKey();
-        hasVouchers |= request.hasVoucher();
         request.copyTo(bytes);
     }
 
@@ -41,10 +39,6 @@ public final class Requests {
     /** Whether any request {@linkplain SubmitReader#hasKey has an idempotency key}. */
     public boolean hasKeys() {
         return hasKeys;
-    }
-
-    public boolean hasVouchers() {
-        return hasVouchers;
     }
 
     /** Returns the only reader, positioned before the first request. */
@@ -58,6 +52,5 @@ public final class Requests {
         bytes = Unpooled.EMPTY_BUFFER;
         size = 0;
         hasKeys = false;
-        hasVouchers = false;
     }
 }

@@ -74,13 +74,7 @@ final class NodeBackend implements NodeService {
         directory = new MemberDirectory(
                 parts.config.network(), parts.members::all, parts.surroundings.network()::clientAddresses);
         sessions = new SessionRequests(
-                parts.log,
-                parts.leadership,
-                parts.inputPath,
-                parts.execution,
-                parts.keySupport,
-                parts.jarAndCallerSupport,
-                compatibility);
+                parts.log, parts.leadership, parts.inputPath, parts.execution, parts.keySupport, compatibility);
         reads = new ReadRequests(
                 node, parts.log, parts.members, parts.leadership, parts.execution, peers.rivals, peers.staleness);
         tables = new TableViews(
@@ -135,9 +129,15 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
-    public @Nullable String whyNoCallers() {
-        String why = parts.jarAndCallerSupport.refusal();
-        return why != null && parts.log.isLeaderReady() ? why : null;
+    public Refusal.@Nullable Builder refusalOfCallers() {
+        if (parts.jarAndCallerSupport.isSupported()) {
+            return null;
+        }
+        String why = parts.log.isLeaderReady() ? parts.jarAndCallerSupport.refusal() : null;
+        Refusal.Builder temporary = refusal().toBuilder();
+        return why == null
+                ? temporary
+                : temporary.setReason(RefusalReason.KEYS_UNSUPPORTED).setDetail(why);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.dsfm.ratis.core.InputBatchCodec;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.release.CallerQuery;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
@@ -18,7 +17,6 @@ import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -123,12 +121,6 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     public void onCommittedEmpty(long term) {
         parts.execution.flushes().onCommitted(term);
         parts.execution.release().drain();
-    }
-
-    @Override
-    public CompletableFuture<byte[]> onQuery(byte[] query) {
-        CallerQuery asked = CallerQuery.decode(query);
-        return parts.execution.release().query(asked.caller(), asked.query());
     }
 
     @Override

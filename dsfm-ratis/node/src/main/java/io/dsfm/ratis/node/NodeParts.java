@@ -153,7 +153,6 @@ final class NodeParts {
         this.fatal = fatal;
         config = stored.config();
         callers = new CallerPolicy(config, surroundings.network().secret(), surroundings.network()::isSecret);
-        MethodCheck.require(callers.reserved(), () -> builds.schema(builds.version()));
         members = stored.members();
         recovery = stored.recovery();
         join = stored.join();
@@ -362,6 +361,7 @@ final class NodeParts {
         inputPath.start();
         shadows = Shadows.start(config, builds.shadows(), builds.of(0), execution.feed(), store);
         deployment.start(shadows);
+        unknownMethods().forEach(LOG::warn);
         registerMetrics();
         Gateway gateway = ports.open(this);
         restore.start();

@@ -124,7 +124,7 @@ public final class ExposureCheck {
                             "configuration",
                             "deploy",
                             "found 'on', so anyone who can connect to " + open + " could run code on this node",
-                            "'on' with 'permissions' that grant the right 'deploy', or on a node that listens only on loopback"));
+                            "'on' with 'permissions' that grant a certificate the right 'deploy', or on a node that listens only on loopback"));
         }
     }
 

@@ -1,8 +1,6 @@
 package io.dsfm.ratis.preflight;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
-import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NearestWord;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
@@ -11,11 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
- * Checks the methods that permissions name, because a misspelled one leaves the real one open. A name that is merely
- * unknown is only a warning: it must be possible to restrict a method before its version is activated.
+ * Checks the methods that permissions name, because a misspelled one leaves the real one open. It only warns: a node must
+ * start with a version that lacks a restricted method, before an activation and after a rollback.
  */
 public final class MethodCheck {
 
@@ -23,29 +20,13 @@ public final class MethodCheck {
 
     private MethodCheck() {}
 
-    /** Logs the {@link #warnings}, or throws if a name resembles a method that is open, or if there is no service. */
-    public static void require(Set<String> named, Supplier<byte[]> schema) throws ConfigException {
-        Set<String> known = named.isEmpty() ? Set.of() : methods(schema.get());
-        List<String> open = known.stream().filter(name -> !named.contains(name)).toList();
-        for (String name : named) {
-            String hint = NearestWord.hint(name, open);
-            if (known.isEmpty() || !known.contains(name) && !hint.isEmpty()) {
-                String accepted = known.isEmpty()
-                        ? "none, because the application is not a service"
-                        : known + ", or a method of another version if the permissions also name the similar one";
-                throw new ConfigException(
-                        new Problem("configuration", "permissions.methods", "found '" + name + "'" + hint, accepted));
-            }
-        }
-        warnings(named, schema).forEach(LoggerFactory.getLogger(MethodCheck.class)::warn);
-    }
-
     /** Describes each named method that the schema lacks. */
     public static List<String> warnings(Set<String> named, Supplier<byte[]> schema) {
         Set<String> known = named.isEmpty() ? Set.of() : methods(schema.get());
         return named.stream()
                 .filter(name -> !known.contains(name))
-                .map(name -> "'permissions' names an unknown method: method=" + name + ", accepted: " + known)
+                .map(name -> "'permissions' names an unknown method: method=" + name + NearestWord.hint(name, known)
+                        + ", accepted: " + known)
                 .toList();
     }
 

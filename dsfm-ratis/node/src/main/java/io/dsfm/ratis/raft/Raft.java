@@ -17,11 +17,11 @@ public interface Raft extends RaftStatus, LogWriter {
     ElectionControl elections();
 
     /**
-     * Runs a linearizable read through {@link RaftListener#onQuery}, after a quorum has acknowledged a request that was
-     * sent after this call. No clock is involved. Fails with a {@link PeerException} if this node does not lead.
-     * Completes on the thread that answers or rejects the query, so callbacks must not block.
+     * Completes when a read is linearizable: a quorum has acknowledged a request that was sent after this call, and the
+     * listener knows all earlier commits. No clock is involved. Fails with a {@link PeerException} if this node does not
+     * lead. Callbacks must not block.
      */
-    CompletableFuture<byte[]> query(byte[] query);
+    CompletableFuture<Void> readBarrier();
 
     /** Starts deleting the segments that end at or before {@code index}, which a durable snapshot must cover. */
     void purge(long index);

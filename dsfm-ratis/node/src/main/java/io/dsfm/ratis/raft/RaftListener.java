@@ -4,7 +4,6 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +55,6 @@ public interface RaftListener {
      * replica's lock if it came with a snapshot.
      */
     void onMember(EntryId entry);
-
-    /** Answers a {@link Raft#query}, after all commits that preceded it were reported. Any thread; must not block. */
-    CompletableFuture<byte[]> onQuery(byte[] query);
 
     /** A new leader is known, which may be this node before it is ready. Under the replica's lock. */
     void onLeaderChanged(long term, String leader);

@@ -19,11 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes, String caller) {
 
-    /** Creates an input without a caller. */
-    public ReplayedInput(long clientId, long number, byte @Nullable [] bytes) {
-        this(clientId, number, bytes, "");
-    }
-
     /** Whether the input is a timer firing. */
     public boolean isTimer() {
         return bytes == null;
@@ -37,7 +32,7 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes,
     static ReplayedInput of(InputBatch batch, List<Outcome> outcomes) {
         Outcome wanted = outcomes.get(outcomes.size() - 1);
         if (wanted.kind() == OutcomeKind.TIMER_FIRED) {
-            return new ReplayedInput(wanted.clientId(), wanted.number(), null);
+            return new ReplayedInput(wanted.clientId(), wanted.number(), null, "");
         }
         ReplayedInput input = after(batch, outcomes.subList(0, outcomes.size() - 1));
         if (input.isTimer()) {
@@ -62,7 +57,7 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes,
                 next++;
             }
         }
-        return new ReplayedInput(0, 0, null); // only a timer can follow the last request
+        return new ReplayedInput(0, 0, null, ""); // only a timer can follow the last request
     }
 
     private static ReplayedInput ofInput(Input input, byte[] bytes) {
@@ -74,6 +69,6 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes,
                     submit.caller());
         }
         Input.OpenSession open = (Input.OpenSession) input;
-        return new ReplayedInput(open.clientId(), 0, new byte[0]);
+        return new ReplayedInput(open.clientId(), 0, new byte[0], "");
     }
 }

@@ -109,7 +109,8 @@ final class Driver {
 
     /** The value of one of the {@link Counters}. */
     long counter(int key) {
-        return java.nio.ByteBuffer.wrap(replica.query(new byte[] {(byte) key})).getLong();
+        return java.nio.ByteBuffer.wrap(replica.query("", new byte[] {(byte) key}))
+                .getLong();
     }
 
     byte[] snapshot() throws IOException {

@@ -187,6 +187,21 @@ final class IdempotencyKeysTest {
     }
 
     @Test
+    void callersAreRefusedLikeKeysWhileAMemberIsTooOld() throws Exception {
+        Certificates certificates = Certificates.in(directory.resolve("tls"));
+        NodeConfig.Tls first = certificates.node("test", "n1", NodeConfig.ClientCertificates.REQUIRED);
+        NodeConfig.Tls second = certificates.node("test", "n2", NodeConfig.ClientCertificates.REQUIRED);
+        try (TestGroup group = new TestGroup(directory, "plain", "plain")
+                .withTls(node -> node.equals("n1") ? first : second)
+                .configure(config -> config.with(config.network().withCallers(true, null)))) {
+            group.partition().makeEarlier("n2");
+            try (GroupClient client = client(group.start(), certificates, "n1")) {
+                assertThat(failure(client.submit(input("one")))).hasMessageContaining("does not support callers");
+            }
+        }
+    }
+
+    @Test
     void keysBelongToTheCertificateNameEvenWithoutPermissions() throws Exception {
         Certificates certificates = Certificates.in(directory.resolve("tls"));
         NodeConfig.Tls tls = certificates.node("test", "n1", NodeConfig.ClientCertificates.REQUIRED);

@@ -93,10 +93,10 @@ final class RemoteReplicaTest {
             there.forgetBefore(index - 5);
         }
         assertThat(executed).isGreaterThan(1_000);
-        assertThat(there.query(new byte[0])).isEqualTo(here.query(new byte[0]));
+        assertThat(there.query("", new byte[0])).isEqualTo(here.query("", new byte[0]));
         assertThat(snapshot(there)).isEqualTo(snapshot(here));
-        assertThatThrownBy(() -> there.query(new byte[5])).hasMessageContaining("injected");
-        assertThat(there.query(new byte[0])).isEqualTo(here.query(new byte[0]));
+        assertThatThrownBy(() -> there.query("", new byte[5])).hasMessageContaining("injected");
+        assertThat(there.query("", new byte[0])).isEqualTo(here.query("", new byte[0]));
     }
 
     /** The first sender known makes a client id his own, and what another one sends in the same entry does nothing. */
@@ -238,7 +238,7 @@ final class RemoteReplicaTest {
             outcomes(replica, one("fine"));
             index = 0;
             machines.abandon("the test wants another");
-            assertThatThrownBy(() -> replica.query(new byte[0])).isInstanceOf(MachineLostException.class);
+            assertThatThrownBy(() -> replica.query("", new byte[0])).isInstanceOf(MachineLostException.class);
         }
         machines.create();
         assertThat(sharedMemories()).isLessThanOrEqualTo(before + 1);

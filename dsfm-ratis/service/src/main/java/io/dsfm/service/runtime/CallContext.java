@@ -22,6 +22,9 @@ final class CallContext implements Context {
 
     private static final Duration LAST_DEADLINE = Duration.ofNanos(Long.MAX_VALUE);
 
+    /** Shared, because the test kit creates thousands of instances. */
+    private static volatile boolean hasWarned;
+
     private final Definition definition;
     private final Access access;
     private final SystemTables system;
@@ -81,7 +84,12 @@ final class CallContext implements Context {
         if (!access.isIn(Access.Phase.QUERY)) {
             requireCall();
         }
-        return current == null ? queryCaller : current.caller();
+        String caller = current == null ? queryCaller : current.caller();
+        if (caller.isEmpty() && !hasWarned && (current == null || !isReplay && clientId != InputContext.NO_CLIENT)) {
+            hasWarned = true;
+            definition.log().warn("a handler read an empty caller(); if clients have certificates, set 'callers: on'");
+        }
+        return caller;
     }
 
     @Override
@@ -177,7 +185,7 @@ final class CallContext implements Context {
         if (!access.isIn(Access.Phase.COMMAND)) {
             throw new IllegalStateException(
                     "a Context can be used only during a command or timer handler, and only on its thread"
-                            + "; a query can use only caller()");
+                            + "; a query can use only the caller");
         }
     }
 }

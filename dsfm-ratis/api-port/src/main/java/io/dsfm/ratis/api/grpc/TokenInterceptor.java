@@ -1,8 +1,8 @@
 package io.dsfm.ratis.api.grpc;
 
-import io.dsfm.ratis.api.call.Authenticator;
-import io.dsfm.ratis.api.call.Authenticator.Verdict;
 import io.dsfm.ratis.api.call.Methods;
+import io.dsfm.ratis.api.token.TokenAuthenticator;
+import io.dsfm.ratis.api.token.TokenAuthenticator.Verdict;
 import io.dsfm.ratis.api.transport.Listener;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  *
  * <p>Threading: the port's event loop, which {@code loop} returns.
  */
-public record TokenInterceptor(Authenticator tokens, Methods methods, Supplier<ScheduledExecutorService> loop)
+public record TokenInterceptor(TokenAuthenticator tokens, Methods methods, Supplier<ScheduledExecutorService> loop)
         implements ServerInterceptor {
 
     @Override
@@ -32,7 +32,7 @@ public record TokenInterceptor(Authenticator tokens, Methods methods, Supplier<S
         CompletableFuture<Verdict> verdict = tokens.authenticate(
                 call.getMethodDescriptor().getFullMethodName(),
                 UnaryHandler.caller(call),
-                UnaryHandler.values(headers, Authenticator.HEADER));
+                UnaryHandler.values(headers, TokenAuthenticator.HEADER));
         return verdict.isDone()
                 ? start(verdict.join(), call, headers, next)
                 : new Deferred<>(verdict.thenApplyAsync(
@@ -56,7 +56,7 @@ public record TokenInterceptor(Authenticator tokens, Methods methods, Supplier<S
                 return attributes;
             }
         };
-        if (verdict.expiryMillis() != Verdict.NEVER
+        if (verdict.expiryMillis() != TokenAuthenticator.NEVER
                 && !call.getMethodDescriptor().getType().serverSendsOneMessage()) {
             Runnable end = () -> admitted.end(Status.UNAUTHENTICATED.withDescription("the token has expired"));
             long leftMillis = verdict.expiryMillis() - System.currentTimeMillis();

@@ -2,13 +2,15 @@ package io.dsfm.ratis.api.grpc;
 
 import static io.grpc.Metadata.ASCII_STRING_MARSHALLER;
 
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Maps;
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
-import io.dsfm.ratis.api.call.Authenticator;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
+import io.dsfm.ratis.api.token.TokenAuthenticator;
 import io.dsfm.ratis.api.transport.Listener;
 import io.dsfm.ratis.tls.Caller;
 import io.grpc.Context;
@@ -17,7 +19,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,13 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 record UnaryHandler(Methods methods, Admission admission) implements ServerCallHandler<byte[], byte[]> {
 
-    private static final Map<String, Metadata.Key<String>> HEADERS = Map.of(
-            Authenticator.HEADER,
-            Metadata.Key.of(Authenticator.HEADER, ASCII_STRING_MARSHALLER),
-            CallOptions.KEY_HEADER,
-            Metadata.Key.of(CallOptions.KEY_HEADER, ASCII_STRING_MARSHALLER),
-            CallOptions.RELEASE_HEADER,
-            Metadata.Key.of(CallOptions.RELEASE_HEADER, ASCII_STRING_MARSHALLER));
+    private static final Map<String, Metadata.Key<String>> HEADERS = Maps.toMap(
+            List.of(TokenAuthenticator.HEADER, CallOptions.KEY_HEADER, CallOptions.RELEASE_HEADER),
+            name -> Metadata.Key.of(name, ASCII_STRING_MARSHALLER));
 
     /** Returns the caller that the transport has authenticated. */
     static Caller caller(ServerCall<?, ?> call) {
@@ -108,12 +105,7 @@ record UnaryHandler(Methods methods, Admission admission) implements ServerCallH
 
     static List<String> values(Metadata headers, String name) {
         Iterable<String> found = headers.getAll(HEADERS.get(name));
-        if (found == null) {
-            return List.of();
-        }
-        List<String> values = new ArrayList<>(1);
-        found.forEach(values::add);
-        return values;
+        return found == null ? List.of() : ImmutableList.copyOf(found);
     }
 
     private static @Nullable Duration timeout(@Nullable Deadline deadline) {

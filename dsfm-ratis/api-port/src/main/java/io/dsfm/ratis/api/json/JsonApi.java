@@ -2,8 +2,6 @@ package io.dsfm.ratis.api.json;
 
 import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Answer;
-import io.dsfm.ratis.api.call.Authenticator;
-import io.dsfm.ratis.api.call.Authenticator.Verdict;
 import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
@@ -11,6 +9,8 @@ import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.http.RequestSize;
 import io.dsfm.ratis.api.http.Response;
+import io.dsfm.ratis.api.token.TokenAuthenticator;
+import io.dsfm.ratis.api.token.TokenAuthenticator.Verdict;
 import io.dsfm.ratis.tls.Caller;
 import io.grpc.Status;
 import java.time.Duration;
@@ -38,7 +38,7 @@ public record JsonApi(
         RequestSize jsonSize,
         RequestSize protoSize,
         Executor worker,
-        @Nullable Authenticator tokens) {
+        @Nullable TokenAuthenticator tokens) {
 
     private static final Pattern TIMEOUT = Pattern.compile("[0-9]{1,10}");
 
@@ -48,12 +48,15 @@ public record JsonApi(
         String name = methodName(head);
         CompletableFuture<Verdict> verdict = tokens == null
                 ? null
-                : tokens.authenticate(name, caller, head.headers().apply(Authenticator.HEADER));
+                : tokens.authenticate(name, caller, head.headers().apply(TokenAuthenticator.HEADER));
         if (verdict != null && verdict.isDone() && verdict.join().refusal() != null) {
             throw verdict.join().refusal();
         }
         UnaryMethod method = methods.find(name);
-        if (method == null && head.headers().apply(CallOptions.KEY_HEADER).isEmpty()) {
+        // The refusal lists the methods, so with tokens it waits for the verdict.
+        if (method == null
+                && tokens == null
+                && head.headers().apply(CallOptions.KEY_HEADER).isEmpty()) {
             Refusal unknown = methods.unknown(name);
             throw unknown.withHttpStatus(Responses.statusOfCall(unknown.answer()));
         }
@@ -75,10 +78,11 @@ public record JsonApi(
 
     private String methodName(RequestHead head) throws Refusal {
         if (!head.method().equals("POST")) {
+            String paths = tokens == null ? String.join(", /", methods.names()) : "package.Service/Method";
             Refusal refusal = new Refusal(
                     Status.Code.UNIMPLEMENTED,
                     "unsupported HTTP method: " + Refusal.quote(head.method()) + ", accepted: POST with Content-Type: "
-                            + ContentType.JSON + " to /" + String.join(", /", methods.names()));
+                            + ContentType.JSON + " to /" + paths);
             throw refusal.withHttpStatus(Responses.METHOD_NOT_ALLOWED);
         }
         String target = head.target();

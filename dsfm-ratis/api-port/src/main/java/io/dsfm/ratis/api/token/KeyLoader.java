@@ -28,7 +28,8 @@ final class KeyLoader implements AutoCloseable {
     private static final int WAITING_MAX = 256;
     private static final int WAIT_SECONDS = 5;
 
-    private final Tokens settings;
+    private final String source;
+    private final long refreshNanos;
     private final BlockingQueue<CompletableFuture<Boolean>> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("dsfm-api-keys", true));
@@ -38,13 +39,14 @@ final class KeyLoader implements AutoCloseable {
 
     /** Throws if a file is unusable. An issuer's outage must not keep a node from starting. */
     KeyLoader(Tokens settings) throws ConfigException {
-        this.settings = settings;
+        source = settings.keys();
+        refreshNanos = Tokens.isAddress(source) ? settings.refresh().toNanos() : 0;
         try {
-            keys = Tokens.isAddress(settings.keys()) ? keys : KeySet.load(settings.keys());
+            keys = Tokens.isAddress(source) ? keys : KeySet.load(source);
         } catch (IOException e) {
             String accepted = "a JWKS, or PEM public keys or certificates, with EC or RSA keys of at least 2048 bits";
             throw new ConfigException(
-                    new Problem("configuration", "tokens.keys", "found " + settings.keys() + ": " + e, accepted));
+                    new Problem("configuration", "tokens.keys", "found " + source + ": " + e, accepted));
         }
         thread.scheduleWithFixedDelay(this::poll, 0, 1, TimeUnit.SECONDS);
     }
@@ -62,23 +64,20 @@ final class KeyLoader implements AutoCloseable {
 
     private void poll() {
         List<CompletableFuture<Boolean>> served = new ArrayList<>();
-        if (waiting.drainTo(served) == 0 && Tokens.isAddress(settings.keys()) && System.nanoTime() - dueNanos < 0) {
+        if (waiting.drainTo(served) == 0 && System.nanoTime() - dueNanos < 0) {
             return;
         }
-        dueNanos = System.nanoTime() + settings.refresh().toNanos();
+        dueNanos = System.nanoTime() + refreshNanos;
         try {
-            KeySet loaded = KeySet.load(settings.keys());
+            KeySet loaded = KeySet.load(source);
             if (isFailing || !loaded.equals(keys)) {
                 keys = loaded;
-                LOG.info("loaded the token keys: source={}", settings.keys());
+                LOG.info("loaded the token keys: source={}", source);
             }
             isFailing = false;
         } catch (IOException e) {
             if (!isFailing) {
-                LOG.warn(
-                        "cannot load the token keys, keeping any previous ones: source={}, {}",
-                        settings.keys(),
-                        "" + e);
+                LOG.warn("cannot load the token keys, keeping the old ones: source={}, {}", source, e.toString());
             }
             isFailing = true;
         }

@@ -11,9 +11,9 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.KeyUse;
 import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
+import com.nimbusds.jose.util.X509CertUtils;
 import com.nimbusds.jwt.SignedJWT;
 import io.dsfm.ratis.config.Tokens;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
-import java.security.cert.CertificateFactory;
 import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.InvalidKeySpecException;
@@ -79,8 +78,7 @@ record KeySet(List<JWK> keys) {
 
     private static PublicKey decode(String label, byte[] der) throws GeneralSecurityException {
         if (label.equals("CERTIFICATE")) {
-            CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            return factory.generateCertificate(new ByteArrayInputStream(der)).getPublicKey();
+            return X509CertUtils.parseWithException(der).getPublicKey();
         }
         try {
             return KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(der));

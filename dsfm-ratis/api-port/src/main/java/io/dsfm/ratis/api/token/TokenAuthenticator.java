@@ -10,7 +10,6 @@ import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.BadJWTException;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import io.dsfm.ratis.access.CallerPolicy;
-import io.dsfm.ratis.api.call.Authenticator;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.Tokens;
@@ -22,14 +21,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Authenticates calls by their bearer tokens. No message contains a token.
  *
  * <p>Threading: thread-safe.
  */
-public final class TokenAuthenticator implements Authenticator, AutoCloseable {
+public final class TokenAuthenticator implements AutoCloseable {
 
+    public static final String HEADER = "authorization";
+
+    /** The expiry of a caller without a token. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    private static final Set<String> OPEN = Set.of("grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch");
     private static final String SCHEME = "Bearer ";
     private static final int CACHED_CHARS_MAX = 8 << 20;
     private static final Caller NOBODY = new Caller("", Set.of(), "no token");
@@ -38,6 +44,10 @@ public final class TokenAuthenticator implements Authenticator, AutoCloseable {
     private static final Pattern SUBJECT = Pattern.compile("[^\\p{Cc}\\p{Cs}]+");
 
     private static final int SUBJECT_CHARS_MAX = 255;
+
+    /** A caller until the given time since the epoch, or the reason why there is none. */
+    public record Verdict(
+            Caller caller, long expiryMillis, @Nullable Refusal refusal) {}
 
     private record Verified(Verdict verdict, KeySet keys) {}
 
@@ -58,13 +68,13 @@ public final class TokenAuthenticator implements Authenticator, AutoCloseable {
         loader = new KeyLoader(settings);
     }
 
-    @Override
+    /** Never blocks, and the future never fails. It is already complete unless keys have to be loaded. */
     public CompletableFuture<Verdict> authenticate(String method, Caller connection, List<String> authorization) {
         // A certificate needs a permission of its own, or that of a load balancer would admit everybody.
         boolean hasCertificate =
                 !connection.name().isEmpty() && !connection.rights().isEmpty();
-        if (method.startsWith("grpc.health.v1.Health/") || authorization.isEmpty() && hasCertificate) {
-            return completedFuture(new Verdict(connection, Verdict.NEVER, null));
+        if (OPEN.contains(method) || authorization.isEmpty() && hasCertificate) {
+            return completedFuture(new Verdict(connection, NEVER, null));
         }
         String header = authorization.size() == 1 ? authorization.get(0) : "";
         if (!header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {

@@ -5,9 +5,9 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.dsfm.ratis.api.call.Admission;
-import io.dsfm.ratis.api.call.Authenticator;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.json.JsonApi;
+import io.dsfm.ratis.api.token.TokenAuthenticator;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.tls.Caller;
@@ -79,7 +79,7 @@ public final class Listener implements AutoCloseable {
             ApiHost host,
             Methods methods,
             Admission admission,
-            @Nullable Authenticator tokens,
+            @Nullable TokenAuthenticator tokens,
             Consumer<ServerBuilder<?>> services)
             throws IOException {
         HostPort address = host.api().address();
@@ -98,7 +98,7 @@ public final class Listener implements AutoCloseable {
             SocketAddress address,
             @Nullable NodeTls tls,
             UnaryOperator<Caller> policy,
-            @Nullable Authenticator tokens,
+            @Nullable TokenAuthenticator tokens,
             Limits limits,
             Methods methods,
             Admission admission,

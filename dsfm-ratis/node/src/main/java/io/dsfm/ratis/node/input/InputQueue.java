@@ -58,7 +58,7 @@ final class InputQueue {
         try {
             while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= PAYLOAD_BYTES_MAX) {
                 RequestKey key = request.hasKey() ? key(request, sink) : null;
-                String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink.identity());
+                String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink.caller());
                 entryFor(InputBatchCodec.submitBytes(sender, key, caller, request.inputBytes()))
                         .add(request, sender, key, caller, sink);
                 payloadBytes += request.inputBytes();
@@ -72,7 +72,7 @@ final class InputQueue {
 
     private static RequestKey key(SubmitReader request, OutcomeSink sink) {
         String owner = request.keyOwner();
-        return RequestKey.of(owner.isEmpty() ? sink.keyOwner() : owner, request.idempotencyKey());
+        return RequestKey.of(owner.isEmpty() ? sink.caller().keyOwner() : owner, request.idempotencyKey());
     }
 
     /** Queues an input without a payload, or returns false if the queue is full. */

@@ -7,7 +7,6 @@ import io.dsfm.ratis.node.coordination.StalenessProtocol;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.join.Rivals;
 import io.dsfm.ratis.node.membership.Members;
-import io.dsfm.ratis.node.release.CallerQuery;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
@@ -37,9 +36,11 @@ public record ReadRequests(
             // Only the leader answers, since a follower may lag behind the released results.
             return CompletableFuture.failedFuture(new RefusedException(leadership.refusal()));
         }
-        return log.query(new CallerQuery(caller, query).encode()).exceptionally(failure -> {
-            throw new CompletionException(leadership.explain("the query was not answered", failure));
-        });
+        return log.readBarrier()
+                .thenCompose(confirmed -> execution.release().query(caller, query))
+                .exceptionally(failure -> {
+                    throw new CompletionException(leadership.explain("the query was not answered", failure));
+                });
     }
 
     public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {

@@ -27,7 +27,6 @@ public final class SessionRequests {
     private final InputPath inputPath;
     private final Execution execution;
     private final KeySupport keySupport;
-    private final KeySupport callerSupport;
     private final LogCompatibility compatibility;
     private final OwnerCache owners = new OwnerCache();
 
@@ -37,14 +36,12 @@ public final class SessionRequests {
             InputPath inputPath,
             Execution execution,
             KeySupport keySupport,
-            KeySupport callerSupport,
             LogCompatibility compatibility) {
         this.log = log;
         this.leadership = leadership;
         this.inputPath = inputPath;
         this.execution = execution;
         this.keySupport = keySupport;
-        this.callerSupport = callerSupport;
         this.compatibility = compatibility;
     }
 
@@ -52,24 +49,20 @@ public final class SessionRequests {
         if (!leadership.acceptsRequests()) {
             return 0;
         }
-        int taken = inputPath.offer(requests, acceptable(requests, sink), sender(sink), sink);
+        int taken = inputPath.offer(requests, acceptable(requests), sender(sink), sink);
         inputPath.drain();
         return taken;
     }
 
     /** Returns the number of requests before the first that this leader cannot serve at the moment. */
-    private int acceptable(Requests requests, OutcomeSink sink) {
-        boolean acceptsCallers = !requests.hasVouchers() && sink.identity().isEmpty() || callerSupport.isSupported();
+    private int acceptable(Requests requests) {
         boolean acceptsKeys = !requests.hasKeys() || keySupport.isSupported();
-        if (acceptsKeys && acceptsCallers && leadership.accepts(ReleaseLevel.LOCAL)) { // then it accepts every level
+        if (acceptsKeys && leadership.accepts(ReleaseLevel.LOCAL)) { // then it accepts every level
             return requests.size();
         }
         int count = 0;
         SubmitReader request = requests.rewind();
-        while (request.next()
-                && leadership.accepts(InputPath.level(request))
-                && (acceptsKeys || !request.hasKey())
-                && (acceptsCallers || request.skip())) {
+        while (request.next() && leadership.accepts(InputPath.level(request)) && (acceptsKeys || !request.hasKey())) {
             count++;
         }
         return count;
@@ -77,7 +70,7 @@ public final class SessionRequests {
 
     /** The connection's sender as recorded in the log; omitted until every member can read it. */
     private Owner sender(OutcomeSink sink) {
-        Owner sender = owners.of(sink.clientName());
+        Owner sender = owners.of(sink.caller().name());
         return sender.isNone() || compatibility.supportsOwners() ? sender : Owner.NONE;
     }
 
@@ -85,7 +78,7 @@ public final class SessionRequests {
         if (!leadership.acceptsRequests()) {
             return leadership.refusal();
         }
-        if (!owners.of(sink.clientName()).isNone() && compatibility.isOwnerSupportPending()) {
+        if (!owners.of(sink.caller().name()).isNone() && compatibility.isOwnerSupportPending()) {
             // The client id would have no owner. The client retries, and the leader appends the first entry unprompted.
             return Refusal.newBuilder()
                     .setReason(RefusalReason.BUSY)
@@ -95,7 +88,11 @@ public final class SessionRequests {
         }
         execution
                 .release()
-                .attachOpening(request.getClientId(), request.getCorrelationId(), owners.of(sink.clientName()), sink);
+                .attachOpening(
+                        request.getClientId(),
+                        request.getCorrelationId(),
+                        owners.of(sink.caller().name()),
+                        sink);
         Input.OpenSession open = new Input.OpenSession(request.getClientId(), request.getCorrelationId(), sender(sink));
         if (!inputPath.offer(open, sink)) {
             return leadership.refusal();
@@ -105,7 +102,7 @@ public final class SessionRequests {
     }
 
     public void attach(long clientId, long sessionId, OutcomeSink sink) {
-        execution.release().attach(clientId, sessionId, owners.of(sink.clientName()), sink);
+        execution.release().attach(clientId, sessionId, owners.of(sink.caller().name()), sink);
     }
 
     public void keepAlive(long clientId, long sessionId, OutcomeSink sink) {

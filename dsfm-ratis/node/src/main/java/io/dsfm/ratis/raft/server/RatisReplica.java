@@ -180,15 +180,15 @@ public final class RatisReplica implements Raft {
     }
 
     @Override
-    public CompletableFuture<byte[]> query(byte[] query) {
-        return ReadQuorum.confirm(division).thenCompose(confirmed -> read(query));
+    public CompletableFuture<Void> readBarrier() {
+        return ReadQuorum.confirm(division).thenCompose(confirmed -> read());
     }
 
     /** Ratis waits until this leader is ready, and has applied what is committed. */
-    private CompletableFuture<byte[]> read(byte[] query) {
-        return submit(request(RaftClientRequest.readRequestType(), query)).handle((reply, failure) -> {
+    private CompletableFuture<Void> read() {
+        return submit(request(RaftClientRequest.readRequestType(), new byte[0])).handle((reply, failure) -> {
             AdminRequest.requireSuccess(reply, failure);
-            return reply.getMessage().getContent().toByteArray();
+            return null;
         });
     }
 

@@ -28,7 +28,6 @@ import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
@@ -192,12 +191,6 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
         if (RatisMembers.hasOrWillHave(members, getId().toString())) {
             listener.onMember(new EntryId(term, index));
         }
-    }
-
-    @Override
-    public CompletableFuture<Message> query(Message request) {
-        return listener.onQuery(request.getContent().toByteArray())
-                .thenApply(answer -> Message.valueOf(UnsafeByteOperations.unsafeWrap(answer)));
     }
 
     @Override
