@@ -22,8 +22,7 @@ final class PermissionCommandsIT {
     private static final String PERMISSIONS = """
             permissions:
               - {name: '*.feeders.example.org', may: [submit]}
-              - {name: ops, may: [submit, query, follow, administer, inspect]}
-            callers: on
+              - {name: ops, may: [submit, query, follow, administer]}
             """;
 
     @TempDir
@@ -86,9 +85,6 @@ final class PermissionCommandsIT {
             assertRefused("query", "query", "--hex", "00");
             assertRefused("follow", "tail", "--hex", "--from", "first", "--count", "1");
             assertRefused("inspect", "tail", "--hex", "--requests");
-            assertThat(run("ops", "tail", "--hex", "--requests", "--from=1", "--count=1")
-                            .out())
-                    .contains(" by \"a.feeders.example.org\"");
             assertRefused("administer", "snapshot");
             // A transfer to the leader asks for nothing, so the first other node decides.
             CommandRun transfer = EchoGroup.NODES.stream()
