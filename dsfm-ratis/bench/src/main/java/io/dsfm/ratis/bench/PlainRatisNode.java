@@ -52,8 +52,9 @@ public final class PlainRatisNode {
             Durability durability,
             RaftStorage.StartupOption startup)
             throws ConfigException, NodeStartException, IOException {
-        StateMachineProvider provider = VariantCheck.check(
+        StateMachineProvider provider = VariantCheck.choose(
                         config, "configuration", StateMachineCatalog.load().providers())
+                .full()
                 .get(0);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(config.node()))

@@ -25,15 +25,8 @@ final class BackgroundPreparation implements AutoCloseable {
     /** How long shutdown waits for a step to delete its temporary files. */
     private static final long CLEANUP_MILLIS = 3_000;
 
-    /** What the warm-up needs to know about the node. */
-    interface Node {
-        boolean leads();
-
-        boolean isCaughtUp();
-
-        /** Whether the node knows no leader and has executed its whole log. */
-        boolean isIdle();
-    }
+    /** {@code isIdle} tells whether the node knows no leader and has executed its whole log. */
+    record Node(BooleanSupplier leads, BooleanSupplier isCaughtUp, BooleanSupplier isIdle) {}
 
     /** Work that ends soon after an interrupt. */
     @FunctionalInterface
@@ -65,7 +58,7 @@ final class BackgroundPreparation implements AutoCloseable {
         thread = Daemons.named("prepare")
                 .newThread(() -> attempt(() -> {
                     if (warmUp != null && awaitQuietMoment(node)) {
-                        warmUp(warmUp, node::leads, "this node has become the leader");
+                        warmUp(warmUp, node.leads, "this node has become the leader");
                     }
                     archive.run();
                 }));
@@ -76,8 +69,9 @@ final class BackgroundPreparation implements AutoCloseable {
     private boolean awaitQuietMoment(Node node) throws InterruptedException {
         long startNanos = System.nanoTime();
         while (true) {
-            boolean isQuiet = System.nanoTime() - startNanos >= delay.toNanos() && (node.isCaughtUp() || node.isIdle());
-            if (node.leads()) { // read last, since a leader is caught up too
+            boolean isQuiet = System.nanoTime() - startNanos >= delay.toNanos()
+                    && (node.isCaughtUp.getAsBoolean() || node.isIdle.getAsBoolean());
+            if (node.leads.getAsBoolean()) { // read last, since a leader is caught up too
                 return false;
             }
             if (isQuiet) {

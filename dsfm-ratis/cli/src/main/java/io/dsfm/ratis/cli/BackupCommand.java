@@ -69,7 +69,7 @@ final class BackupCommand extends GroupCommand {
             OutputTarget target = OutputTarget.of(PathText.onCommandLine(file));
             return target.isStandardOutput() ? writeOut(source()) : write(source(), target);
         } catch (IOException | InvalidPathException e) {
-            throw new CommandException(ExitCode.FAILED, "the backup cannot be written: file=" + file + ", " + e, e);
+            throw CommandException.failed("the backup cannot be written: file=" + file + ", " + e, e);
         }
     }
 
@@ -79,7 +79,10 @@ final class BackupCommand extends GroupCommand {
             output.out().flush();
             Findings findings = check(output.temporary());
             output.finish();
-            report(findings);
+            if (findings != null) {
+                print(file + ": " + findings.subject());
+                findings.parts().forEach(part -> print("  " + part));
+            }
             return ExitCode.OK.code();
         }
     }
@@ -91,7 +94,7 @@ final class BackupCommand extends GroupCommand {
             out.flush();
             return ExitCode.OK.code();
         } catch (OutputException e) { // even a closed pipe is an error here, because there is no backup
-            throw new CommandException(ExitCode.FAILED, "the backup is incomplete: " + e.getMessage(), e);
+            throw CommandException.failed("the backup is incomplete: " + e.getMessage(), e);
         }
     }
 
@@ -145,19 +148,10 @@ final class BackupCommand extends GroupCommand {
         try (InputStream stream = new BufferedInputStream(Files.newInputStream(written))) {
             Findings findings = BackupCheck.of(written, stream);
             if (!findings.isIntact()) {
-                throw new CommandException(
-                        ExitCode.FAILED,
-                        "the written backup is damaged: "
-                                + findings.damage().get(0).what());
+                throw CommandException.failed("the written backup is damaged: "
+                        + findings.damage().get(0).what());
             }
             return findings;
-        }
-    }
-
-    private void report(@Nullable Findings findings) {
-        if (findings != null) {
-            print(file + ": " + findings.subject());
-            findings.parts().forEach(part -> print("  " + part));
         }
     }
 }

@@ -47,7 +47,7 @@ final class BootstrapCommand extends GroupCommand {
             String reason = (exists ? "the group exists but has no leader" : "the group has not started")
                     + (waiting.isEmpty() ? "" : ": " + String.join("; ", waiting));
             if (!wait.pause(reason)) {
-                throw new CommandException(ExitCode.UNREACHABLE, reason + "; see 'dsfm status'");
+                throw CommandException.unreachable(reason + "; see 'dsfm status'");
             }
         }
     }
@@ -58,7 +58,7 @@ final class BootstrapCommand extends GroupCommand {
         for (NodeAnswer<Status> answer : answers) {
             if (answer.value() != null && answer.value().hasReady()) {
                 isPermitted |=
-                        wait.ask(answer.address(), NodeClient::permitBootstrap).exitCode() == ExitCode.OK;
+                        wait.ask(answer.address(), NodeClient::permitBootstrap).isOk();
             }
         }
         return isPermitted;

@@ -37,7 +37,6 @@ final class ByteProgress {
         if (now - shownNanos > SHOWN_NANOS) {
             shownNanos = now;
             err.printf(Locale.ROOT, "%,.0f MB %s%n", bytes / MEGABYTE, done);
-            err.flush();
         }
     }
 

@@ -23,6 +23,22 @@ public final class CommandException extends Exception {
         this.exitCode = exitCode;
     }
 
+    static CommandException failed(String message) {
+        return new CommandException(ExitCode.FAILED, message);
+    }
+
+    static CommandException failed(String message, Throwable cause) {
+        return new CommandException(ExitCode.FAILED, message, cause);
+    }
+
+    static CommandException usage(String message) {
+        return new CommandException(ExitCode.USAGE, message);
+    }
+
+    static CommandException unreachable(String message) {
+        return new CommandException(ExitCode.UNREACHABLE, message);
+    }
+
     /** Returns the exit code for the process. */
     public ExitCode exitCode() {
         return exitCode;

@@ -82,7 +82,6 @@ final class ConfigOverrides {
             spec.commandLine()
                     .getErr()
                     .println("warning: a node would not start with this file: " + invalid.getMessage());
-            spec.commandLine().getErr().flush();
         }
         return config;
     }

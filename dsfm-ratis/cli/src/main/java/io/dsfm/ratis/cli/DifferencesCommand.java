@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -42,12 +41,9 @@ final class DifferencesCommand extends GroupCommand {
                         .forEach(comparison -> found.add(new Found(differences.getNode(), comparison)));
             }
         }
-        if (answers.stream().allMatch(answer -> answer.value() == null)) {
-            throw NodeRequests.noneReachable(answers);
-        }
+        NodeRequests.requireAnyAnswer(answers);
         if (found.isEmpty()) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "no node runs a shadow; add an entry with 'role: shadow' to 'variants' in a node's configuration");
         }
         report(answers, found);
@@ -58,12 +54,8 @@ final class DifferencesCommand extends GroupCommand {
         if (json) {
             ObjectNode root = JsonNodeFactory.instance.objectNode();
             ArrayNode nodes = root.putArray("nodes");
-            answers.forEach(answer -> {
-                if (answer.value() != null) {
-                    nodes.add(MessageJson.of(answer.value()));
-                }
-            });
-            print(new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(root));
+            NodeAnswer.values(answers).map(MessageJson::of).forEach(nodes::add);
+            print(root.toPrettyString());
         } else {
             DifferencesText.lines(found).forEach(this::print);
         }

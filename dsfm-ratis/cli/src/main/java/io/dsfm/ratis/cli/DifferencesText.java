@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Formats the differences between two application versions. Nodes that compared the same versions executed the same
@@ -28,15 +29,16 @@ final class DifferencesText {
      *
      * @param where the node id, or the directory name in a replay
      */
-    record Found(String where, VersionComparison comparison) {}
+    record Found(String where, VersionComparison comparison) {
+        String title() {
+            return comparison.getLater() + ", version " + comparison.getLaterVersion() + ", compared with "
+                    + comparison.getEarlier() + ", version " + comparison.getEarlierVersion();
+        }
+    }
 
     static List<String> lines(List<Found> all) {
-        Map<String, List<Found>> byVersions = new LinkedHashMap<>();
-        for (Found found : all) {
-            byVersions
-                    .computeIfAbsent(title(found.comparison()), title -> new ArrayList<>())
-                    .add(found);
-        }
+        Map<String, List<Found>> byVersions =
+                all.stream().collect(Collectors.groupingBy(Found::title, LinkedHashMap::new, Collectors.toList()));
         List<String> lines = new ArrayList<>();
         byVersions.forEach((title, found) -> {
             if (!lines.isEmpty()) {
@@ -47,11 +49,6 @@ final class DifferencesText {
             add(lines, found);
         });
         return lines;
-    }
-
-    private static String title(VersionComparison comparison) {
-        return comparison.getLater() + ", version " + comparison.getLaterVersion() + ", compared with "
-                + comparison.getEarlier() + ", version " + comparison.getEarlierVersion();
     }
 
     private static List<String> summary(List<Found> found) {
@@ -88,7 +85,7 @@ final class DifferencesText {
         }
         for (DifferenceKind kind : kinds(found)) {
             lines.add("");
-            lines.addAll(kind(kind, most));
+            addKind(lines, kind, most);
         }
     }
 
@@ -119,15 +116,14 @@ final class DifferencesText {
         return 2 * kind.getCount() + (kind.getSmallestCount() > 0 ? 1 : 0);
     }
 
-    private static List<String> kind(DifferenceKind kind, VersionComparison comparison) {
-        List<String> lines = new ArrayList<>();
+    private static void addKind(List<String> lines, DifferenceKind kind, VersionComparison comparison) {
         lines.add((kind.getIntended() ? "intended, " : "unintended, ") + kind.getCount()
                 + (kind.getCount() == 1 ? " time: " : " times: ") + kind.getInputs() + ", " + kind.getDiffersIn());
         for (DifferenceSample sample : kind.getSamplesList()) {
             lines.add("  sequence " + sample.getSequence() + ", client " + sample.getClientId() + ": "
                     + sample.getInput());
-            lines.addAll(output(comparison.getEarlier(), sample.getEarlier()));
-            lines.addAll(output(comparison.getLater(), sample.getLater()));
+            addOutput(lines, comparison.getEarlier(), sample.getEarlier());
+            addOutput(lines, comparison.getLater(), sample.getLater());
         }
         if (kind.getSmallestCount() > 0) {
             lines.add("  minimal counterexample, from an empty state:");
@@ -136,10 +132,9 @@ final class DifferencesText {
                 lines.add(INDENT + (text < 0 ? step : step.substring(text + 2)));
             }
         }
-        return lines;
     }
 
-    private static List<String> output(String who, VersionOutput output) {
+    private static void addOutput(List<String> lines, String who, VersionOutput output) {
         List<String> parts = new ArrayList<>();
         if (!output.getFailure().isEmpty()) {
             parts.add(output.getFailure());
@@ -149,9 +144,7 @@ final class DifferencesText {
         }
         output.getEventsList().forEach(event -> parts.add("event " + event));
         output.getTimersList().forEach(timer -> parts.add("timer " + timer));
-        List<String> lines = new ArrayList<>();
         lines.add(INDENT + who + ": " + (parts.isEmpty() ? "nothing" : parts.get(0)));
         parts.stream().skip(1).forEach(part -> lines.add(INDENT + "  " + part));
-        return lines;
     }
 }

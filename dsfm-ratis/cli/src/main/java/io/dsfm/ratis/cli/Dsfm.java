@@ -1,21 +1,25 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.host.JvmFlags;
 import io.dsfm.ratis.jar.ApplicationClassPath;
 import io.dsfm.ratis.wire.AddressCache;
 import java.io.InputStream;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /**
  * The {@code dsfm} program: the built-in commands, plus those that other modules provide.
@@ -90,7 +94,7 @@ public final class Dsfm implements Runnable {
         }
         describeExitCodes(commandLine);
         return commandLine
-                .registerConverter(Path.class, new PathConverter())
+                .registerConverter(Path.class, Dsfm::parsePath)
                 .registerConverter(HostPort.class, GroupOptions::parseAddress)
                 .setExecutionStrategy(dsfm::execute)
                 .setParameterExceptionHandler(FailureReport::onUsageError)
@@ -158,11 +162,17 @@ public final class Dsfm implements Runnable {
     }
 
     private static void describeExitCodes(CommandLine commandLine) {
-        commandLine
-                .getCommandSpec()
-                .usageMessage()
-                .exitCodeListHeading("%nExit codes:%n")
-                .exitCodeList(ExitCode.list());
+        UsageMessageSpec usage = commandLine.getCommandSpec().usageMessage();
+        usage.exitCodeListHeading("%nExit codes:%n").exitCodeList(ExitCode.list());
         commandLine.getSubcommands().values().forEach(Dsfm::describeExitCodes);
+    }
+
+    /** Rejects an unexpanded {@code ~}. */
+    private static Path parsePath(String value) {
+        try {
+            return PathText.onCommandLine(value);
+        } catch (InvalidPathException e) {
+            throw new TypeConversionException("found '" + value + "'; " + e.getReason());
+        }
     }
 }

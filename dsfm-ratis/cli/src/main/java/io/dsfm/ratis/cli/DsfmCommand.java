@@ -1,7 +1,11 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.config.EncodedText;
+import io.dsfm.statemachine.TextFormat;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -26,6 +30,7 @@ abstract class DsfmCommand implements Callable<Integer> {
         return spec.commandLine().getOut();
     }
 
+    /** Flushes after each line. */
     final PrintWriter err() {
         return spec.commandLine().getErr();
     }
@@ -37,7 +42,6 @@ abstract class DsfmCommand implements Callable<Integer> {
 
     final void printError(String line) {
         err().println(line);
-        err().flush();
     }
 
     final ParameterException usageError(String message) {
@@ -46,5 +50,16 @@ abstract class DsfmCommand implements Callable<Integer> {
 
     final ParameterException usageError(String message, Exception cause) {
         return new ParameterException(spec.commandLine(), message, cause);
+    }
+
+    /** Parses an input or a query from the command line, with one of the format's parsers. */
+    final byte[] parseWords(List<String> words, TextFormat format, Function<String, byte[]> parser) {
+        String line = String.join(" ", words);
+        try {
+            EncodedText.requireWhole(line);
+            return parser.apply(line);
+        } catch (IllegalArgumentException e) {
+            throw usageError(e.getMessage() + System.lineSeparator() + format.syntaxOf(line), e);
+        }
     }
 }

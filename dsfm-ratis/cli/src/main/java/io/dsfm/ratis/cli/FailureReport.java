@@ -29,7 +29,6 @@ final class FailureReport {
         err.println(command.getCommandSpec().qualifiedName() + ": " + failure.getMessage());
         UnmatchedArgumentException.printSuggestions(failure, err);
         err.println("See '" + command.getCommandSpec().qualifiedName() + " --help'.");
-        err.flush();
         return ExitCode.USAGE.code();
     }
 
@@ -56,7 +55,6 @@ final class FailureReport {
         if (verbose || internal) {
             failure.printStackTrace(err);
         }
-        err.flush();
         return exitCode.code();
     }
 
@@ -72,14 +70,11 @@ final class FailureReport {
             err.println("dsfm: the JVM is missing options that the 'dsfm' launcher sets, such as --add-opens");
         }
         error.printStackTrace(err);
-        err.flush();
         return ExitCode.INTERNAL.code();
     }
 
     private static int onNewerClass(String message, CommandLine command) {
-        PrintWriter err = command.getErr();
-        err.println(command.getCommandSpec().qualifiedName() + ": " + message);
-        err.flush();
+        command.getErr().println(command.getCommandSpec().qualifiedName() + ": " + message);
         return ExitCode.USAGE.code();
     }
 

@@ -44,7 +44,7 @@ final class ForceRecoveryCommand extends DsfmCommand {
             force(config, directory);
             return ExitCode.OK.code();
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "nothing was changed: directory=" + directory + ", " + e, e);
+            throw CommandException.failed("nothing was changed: directory=" + directory + ", " + e, e);
         }
     }
 
@@ -52,8 +52,7 @@ final class ForceRecoveryCommand extends DsfmCommand {
         RecoverableData data = RecoverableData.of(directory);
         String node = data.owner().node();
         if (!data.isIntact()) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     node + " has incomplete data and cannot count towards a majority, so nothing was changed: "
                             + (data.damage().isEmpty() ? "it has not finished joining" : data.damage())
                             + "; use another node, or 'dsfm recover' if the others are no majority");
@@ -71,8 +70,7 @@ final class ForceRecoveryCommand extends DsfmCommand {
         print("Results that only a lost node holds will be gone, even if clients received them, and the group will"
                 + " reuse their sequences. Wipe the lost node's data before that machine returns.");
         if (!acceptsLoss) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "nothing was changed: bring the lost node back if you can, or run this again with --accept-loss");
         }
         CleanShutdownFile.write(directory, Watermark.NONE);

@@ -109,8 +109,7 @@ public final class GroupFormats implements AutoCloseable {
                                 .orElse(reached)
                         : exhaustedIndex;
             } else if (System.nanoTime() - startNanos >= PATIENCE_NANOS) {
-                throw new CommandException(
-                        ExitCode.UNREACHABLE, "no reachable node has committed the entry: index=" + index);
+                throw CommandException.unreachable("no reachable node has committed the entry: index=" + index);
             } else {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             }
@@ -122,7 +121,7 @@ public final class GroupFormats implements AutoCloseable {
         }
         if (missing.remove(version)) {
             formats.remove(version);
-            throw new CommandException(ExitCode.UNREACHABLE, "no reachable node has the schema of version " + version);
+            throw CommandException.unreachable("no reachable node has the schema of version " + version);
         }
         int next = spansAfter(index)
                 .min(Comparator.comparingLong(VersionSpan::getFirstIndex))

@@ -134,14 +134,12 @@ final class GroupHistory implements GroupFormats.Source {
 
     private CompletableFuture<Answer> send(NodeClient node, HistoryRequest request) {
         Welcome welcome = node.welcome();
-        return welcome.getSupportsHistory() && welcome.getApplication().equals(application)
-                ? node.history(request).thenApply(history -> new Answer(welcome, history, true))
-                : CompletableFuture.completedFuture(new Answer(
-                        welcome,
-                        VersionHistory.newBuilder()
-                                .setActiveVersion(welcome.getSpecificationVersion())
-                                .build(),
-                        false));
+        if (welcome.getSupportsHistory() && welcome.getApplication().equals(application)) {
+            return node.history(request).thenApply(history -> new Answer(welcome, history, true));
+        }
+        VersionHistory.Builder history =
+                VersionHistory.newBuilder().setActiveVersion(welcome.getSpecificationVersion());
+        return CompletableFuture.completedFuture(new Answer(welcome, history.build(), false));
     }
 
     @Override

@@ -51,8 +51,7 @@ final class GroupIds {
         Map<String, List<String>> nodes = new TreeMap<>();
         for (NodeAnswer<Status> answer : answers) {
             if (answer.reason().startsWith(FOREIGN)) {
-                throw new CommandException(
-                        ExitCode.FAILED, "group id mismatch: " + answer.address() + " " + answer.reason());
+                throw CommandException.failed("group id mismatch: " + answer.address() + " " + answer.reason());
             }
             Status status = answer.value();
             if (status != null && !status.getGroupIdentity().isEmpty()) {
@@ -61,8 +60,7 @@ final class GroupIds {
             }
         }
         if (nodes.size() > 1) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "group id mismatch: these nodes belong to different groups, whose results contradict each other: "
                             + nodes.entrySet().stream()
                                     .map(group -> group.getKey() + " on " + String.join(", ", group.getValue()))

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.proto.Status;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,16 +22,13 @@ final class GroupLeader {
 
     /** Returns the node that claims leadership in the highest term. */
     static Optional<NodeAnswer<Status>> find(List<NodeAnswer<Status>> answers) {
-        return answers.stream().filter(GroupLeader::isLeader).max((a, b) -> Long.compare(term(a), term(b)));
+        return answers.stream()
+                .filter(GroupLeader::isLeader)
+                .max(Comparator.comparingLong(answer -> answer.value().getTerm()));
     }
 
     static boolean isLeader(NodeAnswer<Status> answer) {
         return answer.value() != null && answer.value().getRole().equals("LEADER");
-    }
-
-    private static long term(NodeAnswer<Status> answer) {
-        Status status = answer.value();
-        return status == null ? 0 : status.getTerm();
     }
 
     /**
@@ -42,12 +40,10 @@ final class GroupLeader {
     static List<NodeAnswer<Status>> await(GroupOptions group, List<NodeAnswer<Status>> first) throws Exception {
         List<NodeAnswer<Status>> states = first;
         while (find(states).isEmpty()) {
-            if (states.stream().allMatch(answer -> answer.value() == null)) {
-                throw NodeRequests.noneReachable(states);
-            }
+            NodeRequests.requireAnyAnswer(states);
             List<NodeAddress> members = states.stream().map(NodeAnswer::address).toList();
             if (isOver(group)) {
-                throw new CommandException(ExitCode.UNREACHABLE, "the group has no leader: nodes=" + members);
+                throw CommandException.unreachable("the group has no leader: nodes=" + members);
             }
             Thread.sleep(PAUSE_MILLIS);
             states = NodeRequests.glanceAtAll(members, group, group.deadline());
@@ -71,8 +67,7 @@ final class GroupLeader {
     /** Returns the members listed in the leader's status. */
     static List<NodeAddress> members(Status leader) throws CommandException {
         if (leader.getMembersCount() == 0) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "the leader runs an older version that does not report its members: node=" + leader.getNode());
         }
         return leader.getMembersList().stream().map(NodeAddress::of).toList();

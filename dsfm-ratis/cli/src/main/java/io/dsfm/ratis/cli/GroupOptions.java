@@ -278,16 +278,14 @@ final class GroupOptions {
                     spec.commandLine(),
                     "no group specified: use --nodes HOST:PORT,... or --config FILE, or set " + NODES_VARIABLE);
         }
-        List<HostPort> addresses = new ArrayList<>();
-        for (String address : List.of(variable.split(",", -1))) {
-            try {
-                addresses.add(HostPort.parse(address.strip()));
-            } catch (IllegalArgumentException e) {
-                throw new ParameterException(
-                        spec.commandLine(), "environment: " + NODES_VARIABLE + ": " + e.getMessage(), e);
-            }
+        try {
+            return Stream.of(variable.split(",", -1))
+                    .map(GroupOptions::parseAddress)
+                    .toList();
+        } catch (TypeConversionException e) {
+            throw new ParameterException(
+                    spec.commandLine(), "environment: " + NODES_VARIABLE + ": " + e.getMessage(), e);
         }
-        return addresses;
     }
 
     static HostPort parseAddress(String value) {

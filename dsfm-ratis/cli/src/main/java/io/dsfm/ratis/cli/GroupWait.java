@@ -50,9 +50,7 @@ final class GroupWait {
                 members = members.isEmpty() ? NodeRequests.members(group, timeout()) : members;
                 List<NodeAnswer<Status>> answers = NodeRequests.glanceAtAll(members, group, timeout());
                 members = answers.stream().map(NodeAnswer::address).toList();
-                if (answers.stream().allMatch(answer -> answer.value() == null)) {
-                    throw NodeRequests.noneReachable(answers);
-                }
+                NodeRequests.requireAnyAnswer(answers);
                 return answers;
             } catch (CommandException e) {
                 if (!pause("no node can be reached")) {
@@ -82,7 +80,6 @@ final class GroupWait {
         if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
             reportedNanos = System.nanoTime();
             err.println("waiting: " + reason);
-            err.flush();
         }
         Thread.sleep(PAUSE_MILLIS);
         return true;

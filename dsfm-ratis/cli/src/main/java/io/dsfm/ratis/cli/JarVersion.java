@@ -12,8 +12,8 @@ final class JarVersion implements IVersionProvider {
 
     @Override
     public String[] getVersion() throws IOException {
-        return new String[] {"dsfm " + ofJar(), "Java " + Runtime.version() + ", " + System.getProperty("java.vm.name")
-        };
+        String java = "Java " + Runtime.version() + ", " + System.getProperty("java.vm.name");
+        return new String[] {"dsfm " + ofJar(), java};
     }
 
     private static String ofJar() throws IOException {

@@ -51,9 +51,6 @@ public final class JulBridge {
 
         private final Formatter parameters = new SimpleFormatter();
 
-        /** Called by {@link LogManager}. */
-        public Forwarder() {}
-
         @Override
         public void publish(LogRecord record) {
             Logger logger = LoggerFactory.getLogger(Objects.requireNonNullElse(record.getLoggerName(), "anonymous"));

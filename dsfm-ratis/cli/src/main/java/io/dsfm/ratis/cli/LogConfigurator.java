@@ -47,9 +47,6 @@ public final class LogConfigurator extends ContextAwareBase implements Configura
             // The plain Ratis client in the benchmark logs an error for every request that it retries.
             "org.apache.ratis.client.impl.OrderedAsync", Level.OFF);
 
-    /** Called by Logback, through {@link java.util.ServiceLoader}. */
-    public LogConfigurator() {}
-
     @Override
     public ExecutionStatus configure(LoggerContext context) {
         URL own = ApplicationClassPath.ofProcess()

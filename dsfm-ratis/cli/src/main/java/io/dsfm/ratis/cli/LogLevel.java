@@ -1,8 +1,8 @@
 package io.dsfm.ratis.cli;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Sets the log level from the environment or the command's default. This must happen before the first logger is
@@ -20,7 +20,7 @@ final class LogLevel {
     /** The system property that holds the level. */
     private static final String PROPERTY = "dsfm.log.level";
 
-    private static final Set<String> LEVELS = Set.of("TRACE", "DEBUG", "INFO", "WARN", "ERROR", "OFF");
+    private static final List<String> LEVELS = List.of("DEBUG", "ERROR", "INFO", "OFF", "TRACE", "WARN");
 
     private LogLevel() {}
 
@@ -38,17 +38,15 @@ final class LogLevel {
     static void configure(Map<String, String> environment, String fallback) {
         String level = level(environment, VARIABLE, fallback);
         level(environment, RATIS_VARIABLE, "WARN");
-        if (System.getProperty(PROPERTY) == null) {
-            System.setProperty(PROPERTY, level);
-        }
+        System.getProperties().putIfAbsent(PROPERTY, level);
     }
 
     private static String level(Map<String, String> environment, String variable, String fallback) {
         String found = environment.getOrDefault(variable, "");
         String level = found.isBlank() ? fallback : found.toUpperCase(Locale.ROOT);
         if (!LEVELS.contains(level)) {
-            throw new IllegalArgumentException("environment: " + variable + ": found '" + found + "'; accepted: "
-                    + String.join(", ", LEVELS.stream().sorted().toList()));
+            throw new IllegalArgumentException(
+                    "environment: " + variable + ": found '" + found + "'; accepted: " + String.join(", ", LEVELS));
         }
         return level;
     }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Assesses what a group may have lost, given the data directories that survive.
@@ -32,17 +33,13 @@ record LossAssessment(boolean isMajority, String describe) {
             }
         }
         int majority = members.size() / 2 + 1;
-        if (!members.isEmpty() && intact.size() >= majority) {
-            return new LossAssessment(
-                    true,
-                    "These nodes are a majority of the group. Start them and the group resumes, provided that these are their current directories and not older copies."
-                            + staleCopyWarnings(found, best));
-        }
+        boolean isMajority = intact.size() >= majority;
         if (!members.isEmpty() && intact.size() > members.size() - majority) {
-            return new LossAssessment(
-                    false,
-                    "Every majority includes one of these nodes, so no committed entry is lost, provided that these are their current directories and not older copies."
-                            + staleCopyWarnings(found, best));
+            String verdict = isMajority
+                    ? "These nodes are a majority of the group. Start them and the group resumes"
+                    : "Every majority includes one of these nodes, so no committed entry is lost";
+            String proviso = ", provided that these are their current directories and not older copies.";
+            return new LossAssessment(isMajority, verdict + proviso + staleCopyWarnings(found, best));
         }
         String others = missing.isEmpty() ? "other nodes" : String.join(", ", missing);
         return new LossAssessment(
@@ -52,18 +49,10 @@ record LossAssessment(boolean isMajority, String describe) {
     }
 
     private static String staleCopyWarnings(List<RecoverableData> found, RecoverableData best) {
-        StringBuilder warnings = new StringBuilder();
-        for (RecoverableData data : found) {
-            if (best.timestampNanos() - data.timestampNanos() > SUSPICIOUS.toNanos()) {
-                warnings.append("\nWARNING: ")
-                        .append(data.directory())
-                        .append(" ends at ")
-                        .append(RecoverCommand.time(data))
-                        .append(", long before the data of ")
-                        .append(best.owner().node())
-                        .append(": is it an older copy?");
-            }
-        }
-        return warnings.toString();
+        return found.stream()
+                .filter(data -> best.timestampNanos() - data.timestampNanos() > SUSPICIOUS.toNanos())
+                .map(data -> "\nWARNING: " + data.directory() + " ends at " + RecoverCommand.time(data)
+                        + ", long before the data of " + best.owner().node() + ": is it an older copy?")
+                .collect(Collectors.joining());
     }
 }

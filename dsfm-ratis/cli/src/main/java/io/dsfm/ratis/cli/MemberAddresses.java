@@ -12,31 +12,19 @@ final class MemberAddresses {
             required = true,
             paramLabel = "HOST:PORT",
             description = "The new node's address for other nodes.")
-    private HostPort raft;
+    HostPort raft;
 
     @Option(
             names = "--client-address",
             required = true,
             paramLabel = "HOST:PORT",
             description = "The new node's address for clients.")
-    private HostPort client;
+    HostPort client;
 
     @Option(
             names = "--http-address",
             paramLabel = "HOST:PORT",
             description = "The new node's address for the live page and monitoring, if it has one.")
-    private @Nullable HostPort http;
-
-    HostPort raft() {
-        return raft;
-    }
-
-    HostPort client() {
-        return client;
-    }
-
     @Nullable
-    HostPort http() {
-        return http;
-    }
+    HostPort http;
 }

@@ -4,8 +4,10 @@ import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Retries a membership change until the leader reports the desired membership. A response can be lost while the change
@@ -24,12 +26,12 @@ final class MemberChange {
 
     private final GroupOptions group;
     private final MemberRequest request;
-    private final Predicate<Status> isDone;
+    private final Predicate<@Nullable MemberStatus> isDone;
     private final Pattern inProgress;
     private boolean isCertain = true;
 
-    /** Creates a change; {@code isDone} tests the leader's status for the desired membership. */
-    MemberChange(GroupOptions group, MemberRequest request, Predicate<Status> isDone) {
+    /** {@code isDone} tests the leader's entry for the node, which is null if it is not a member. */
+    MemberChange(GroupOptions group, MemberRequest request, Predicate<@Nullable MemberStatus> isDone) {
         this.group = group;
         this.request = request;
         this.isDone = isDone;
@@ -51,14 +53,14 @@ final class MemberChange {
     boolean make() throws Exception {
         while (true) {
             NodeAnswer<Status> leader = leader();
-            Status status = leader.value();
-            boolean isAsDesired = status != null && status.getMembersCount() > 0 && isDone.test(status);
+            Status status = Objects.requireNonNull(leader.value());
+            MemberStatus member =
+                    MemberSteps.find(status.getMembersList(), request.getNode()).orElse(null);
+            boolean isAsDesired = status.getMembersCount() > 0 && isDone.test(member);
             if (isAsDesired && !status.getVotersChanging()) {
                 return !isCertain;
             }
-            if (status != null) {
-                followCatchUp(status);
-            }
+            followCatchUp(status, member);
             if (!isAsDesired && request(leader.address())) {
                 return true;
             }
@@ -70,16 +72,11 @@ final class MemberChange {
     }
 
     /** Counts it as progress while the node catches up, be it for a promotion or for an addition that began earlier. */
-    private void followCatchUp(Status leader) {
+    private void followCatchUp(Status leader, @Nullable MemberStatus member) {
         if (request.getAction() == MemberAction.ADD_MEMBER && leader.hasAdding()) {
             group.progress().onReport(leader.getNode(), leader.getAdding());
-        }
-        for (MemberStatus member : leader.getMembersList()) {
-            if (request.getAction() == MemberAction.PROMOTE_MEMBER
-                    && member.getNode().equals(request.getNode())
-                    && member.hasCatchUp()) {
-                group.progress().onReport(member.getNode(), member.getCatchUp());
-            }
+        } else if (request.getAction() == MemberAction.PROMOTE_MEMBER && member != null && member.hasCatchUp()) {
+            group.progress().onReport(member.getNode(), member.getCatchUp());
         }
     }
 
@@ -95,11 +92,9 @@ final class MemberChange {
      * Sends the request. Returns false to retry, because the leader may have changed or the change may already be done.
      */
     private boolean request(NodeAddress leader) throws Exception {
-        NodeAnswer<Boolean> answer = NodeRequests.ask(
-                leader,
-                group,
-                client -> group.progress().follow(client).changeMember(request).thenApply(done -> true));
-        if (answer.value() != null) {
+        NodeAnswer<Void> answer = NodeRequests.ask(
+                leader, group, client -> group.progress().follow(client).changeMember(request));
+        if (answer.isOk()) {
             return true;
         }
         String reason = answer.reason();

@@ -6,9 +6,10 @@ import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,25 +56,19 @@ final class MemberSteps {
         // Tunnels lead only to members, so from outside the group's network the check has to follow the change.
         boolean isInside = group.connector().isInsideNetwork();
         if (isInside) {
-            requireReachable(node, addresses.client());
+            requireReachable(node, addresses.client);
         }
         MemberRequest request = request(MemberAction.ADD_MEMBER, node)
-                .setRaftAddress(addresses.raft().toString())
-                .setClientAddress(addresses.client().toString())
-                .setHttpAddress(text(addresses.http()))
+                .setRaftAddress(addresses.raft.toString())
+                .setClientAddress(addresses.client.toString())
+                .setHttpAddress(text(addresses.http))
                 .setObserver(isObserver)
                 .build();
-        new MemberChange(
-                        group,
-                        request,
-                        leader -> find(leader.getMembersList(), node).isPresent())
-                .make();
-        String problem = isInside ? "" : reachPatiently(node, addresses.client());
+        new MemberChange(group, request, Objects::nonNull).make();
+        String problem = isInside ? "" : reachPatiently(node, addresses.client);
         if (!problem.isEmpty()) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    node + " was added without a vote, but does not answer at client-address " + addresses.client()
-                            + ": " + problem + "; correct the address with 'dsfm member set'");
+            throw CommandException.failed(node + " was added without a vote, but does not answer at client-address "
+                    + addresses.client + ": " + problem + "; correct the address with 'dsfm member set'");
         }
         return Optional.empty();
     }
@@ -93,18 +88,14 @@ final class MemberSteps {
     private static void requireSame(MemberStatus existing, MemberAddresses addresses, boolean isObserver)
             throws CommandException {
         String is = existing.getNode() + " is already a member, so nothing was changed: ";
-        if (!existing.getRaftAddress().equals(addresses.raft().toString())
-                || !existing.getClientAddress().equals(addresses.client().toString())) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    is + "raft-address=" + existing.getRaftAddress() + ", client-address=" + existing.getClientAddress()
-                            + "; if it has moved, use 'dsfm member set'");
+        if (!existing.getRaftAddress().equals(addresses.raft.toString())
+                || !existing.getClientAddress().equals(addresses.client.toString())) {
+            throw CommandException.failed(is + "raft-address=" + existing.getRaftAddress() + ", client-address="
+                    + existing.getClientAddress() + "; if it has moved, use 'dsfm member set'");
         }
         if (existing.getObserver() != isObserver) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    is + (isObserver ? "it is not an observer" : "it is an observer")
-                            + "; to change that, remove it, delete its data, and add it again");
+            throw CommandException.failed(is + (isObserver ? "it is not an observer" : "it is an observer")
+                    + "; to change that, remove it, delete its data, and add it again");
         }
     }
 
@@ -123,15 +114,11 @@ final class MemberSteps {
                 .setClientAddress(text(client))
                 .setHttpAddress(text(http))
                 .build();
-        return new MemberChange(
-                        group,
-                        request,
-                        leader -> find(leader.getMembersList(), node)
-                                .filter(member -> isAt(raft, member.getRaftAddress())
-                                        && isAt(client, member.getClientAddress())
-                                        && isAt(http, member.getHttpAddress()))
-                                .isPresent())
-                .make();
+        Predicate<@Nullable MemberStatus> hasMoved = member -> member != null
+                && isAt(raft, member.getRaftAddress())
+                && isAt(client, member.getClientAddress())
+                && isAt(http, member.getHttpAddress());
+        return new MemberChange(group, request, hasMoved).make();
     }
 
     private static boolean isAt(@Nullable HostPort wanted, String address) {
@@ -150,8 +137,7 @@ final class MemberSteps {
             problem = group.connector().isInsideNetwork() ? problem : reachPatiently(node, client);
         }
         if (!problem.isEmpty()) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     node + " does not answer at client-address " + client + ", so nothing was changed: " + problem);
         }
     }
@@ -159,8 +145,7 @@ final class MemberSteps {
     /** Returns why the node does not answer at this address; empty if it does. */
     private String reach(String node, HostPort client) throws Exception {
         group.connector().addMember(node, client, null);
-        NodeAnswer<Boolean> answer = NodeRequests.ask(
-                new NodeAddress(node, client), group, connected -> CompletableFuture.completedFuture(true));
+        NodeAnswer<?> answer = NodeRequests.ask(new NodeAddress(node, client), group, NodeRequests.WELCOME);
         if (answer.value() == null) {
             return answer.reason();
         }
@@ -186,13 +171,8 @@ final class MemberSteps {
     /** Tries a promotion. Returns empty if it is refused for one of the given transient reasons. */
     private Optional<Boolean> tryPromote(String node, List<String> transientReasons) throws Exception {
         try {
-            return Optional.of(new MemberChange(
-                            group,
-                            request(MemberAction.PROMOTE_MEMBER, node).build(),
-                            leader -> find(leader.getMembersList(), node)
-                                    .filter(MemberStatus::getVotes)
-                                    .isPresent())
-                    .make());
+            MemberRequest request = request(MemberAction.PROMOTE_MEMBER, node).build();
+            return Optional.of(new MemberChange(group, request, member -> member != null && member.getVotes()).make());
         } catch (CommandException e) {
             boolean isTransient = transientReasons.stream().anyMatch(String.valueOf(e.getMessage())::contains);
             if (!isTransient || GroupLeader.isOver(group)) {
@@ -212,11 +192,7 @@ final class MemberSteps {
         if (leader.getNode().equals(node)) {
             transferLeadership(leader);
         }
-        return new MemberChange(
-                        group,
-                        request(MemberAction.REMOVE_MEMBER, node).build(),
-                        now -> find(now.getMembersList(), node).isEmpty())
-                .make();
+        return new MemberChange(group, request(MemberAction.REMOVE_MEMBER, node).build(), Objects::isNull).make();
     }
 
     /** Transfers leadership to the first other voter that can take it. */
@@ -228,9 +204,8 @@ final class MemberSteps {
             if (!member.getVotes() || member.getNode().equals(leader.getNode())) {
                 continue;
             }
-            NodeAnswer<Boolean> answer = NodeRequests.ask(
-                    address, group, client -> client.transfer(member.getNode()).thenApply(done -> true));
-            if (answer.value() != null) {
+            NodeAnswer<Void> answer = NodeRequests.ask(address, group, client -> client.transfer(member.getNode()));
+            if (answer.isOk()) {
                 return;
             }
             reason = answer.reason();
@@ -252,16 +227,14 @@ final class MemberSteps {
      */
     boolean replace(String old, String node, MemberAddresses addresses) throws Exception {
         if (old.equals(node)) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "a node cannot replace itself: node=" + node
                             + "; to keep the id, start the node with an empty data directory, and run 'dsfm member set' if its address has changed");
         }
         List<MemberStatus> members = members();
         MemberStatus either = find(members, old)
                 .or(() -> find(members, node))
-                .orElseThrow(() -> new CommandException(
-                        ExitCode.FAILED,
+                .orElseThrow(() -> CommandException.failed(
                         "no such member, so nothing was changed: node=" + old + ", accepted: " + names(members)
                                 + "; if it is already removed, use 'dsfm member add' and 'dsfm member promote'"));
         boolean isObserver = either.getObserver();
@@ -292,16 +265,16 @@ final class MemberSteps {
     /** Whether the new node has taken over an address of an old node that is gone. */
     private static boolean holdsAddress(MemberStatus old, MemberAddresses addresses) {
         // A shared client address needs no further evidence, because the new node must answer there.
-        return isAt(addresses.client(), old.getClientAddress())
-                || old.getAway() && isAt(addresses.raft(), old.getRaftAddress());
+        return isAt(addresses.client, old.getClientAddress())
+                || old.getAway() && isAt(addresses.raft, old.getRaftAddress());
     }
 
     /** Removes the old node before adding the new one, since two members cannot share an address. */
     private void vacate(String old, String node, MemberAddresses addresses, boolean isObserver) throws Exception {
         boolean isMemberAddress =
-                members().stream().anyMatch(member -> isAt(addresses.client(), member.getClientAddress()));
+                members().stream().anyMatch(member -> isAt(addresses.client, member.getClientAddress()));
         if (isMemberAddress || group.connector().isInsideNetwork()) {
-            requireReachable(node, addresses.client());
+            requireReachable(node, addresses.client);
         }
         remove(old);
         try {
@@ -319,7 +292,7 @@ final class MemberSteps {
         return members.stream().map(MemberStatus::getNode).toList();
     }
 
-    private static Optional<MemberStatus> find(List<MemberStatus> members, String node) {
+    static Optional<MemberStatus> find(List<MemberStatus> members, String node) {
         return members.stream().filter(member -> member.getNode().equals(node)).findFirst();
     }
 

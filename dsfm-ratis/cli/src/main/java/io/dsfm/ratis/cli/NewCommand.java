@@ -59,7 +59,7 @@ final class NewCommand extends DsfmCommand {
     public Integer call() throws Exception {
         String home = System.getProperty(HOME_PROPERTY, "");
         String name = application();
-        String javaPackage = packageName == null ? SampleFolder.packageNameOf(sample) : packageName;
+        String javaPackage = packageName == null ? sample.packageName() : packageName;
         if (!SourceVersion.isName(javaPackage)) {
             throw usageError(
                     "--package: found '" + javaPackage + "'; accepted: a Java package name, such as org.acme.ledger");
@@ -68,8 +68,8 @@ final class NewCommand extends DsfmCommand {
         try {
             new SampleFolder(sample, name, javaPackage, home).write(directory);
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.FAILED, "the directory cannot be written: directory=" + directory + ", " + reason(e), e);
+            throw CommandException.failed(
+                    "the directory cannot be written: directory=" + directory + ", " + reason(e), e);
         }
         print("Created the application '" + name + "' in " + directory + ". Next:");
         print("  cd " + SampleFolder.quoted(directory.toString()));
@@ -108,14 +108,13 @@ final class NewCommand extends DsfmCommand {
         try (Stream<Path> files = Files.list(directory)) {
             Iterator<Path> found = files.iterator();
             if (found.hasNext()) {
-                throw new CommandException(
-                        ExitCode.USAGE,
+                throw CommandException.usage(
                         "the directory is not empty: found " + found.next() + "; accepted: an empty or new directory");
             }
         } catch (NotDirectoryException e) {
             throw new CommandException(ExitCode.USAGE, "not a directory: " + directory, e);
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "the directory cannot be read: " + e, e);
+            throw CommandException.failed("the directory cannot be read: " + e, e);
         }
     }
 

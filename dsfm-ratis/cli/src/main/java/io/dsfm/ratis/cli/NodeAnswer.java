@@ -1,5 +1,8 @@
 package io.dsfm.ratis.cli;
 
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,4 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param exitCode the exit code that corresponds to this outcome
  * @param <T> the response type
  */
-record NodeAnswer<T>(NodeAddress address, @Nullable T value, String reason, ExitCode exitCode) {}
+record NodeAnswer<T>(NodeAddress address, @Nullable T value, String reason, ExitCode exitCode) {
+
+    /** Returns the responses of the nodes that gave one. */
+    static <T> Stream<T> values(List<NodeAnswer<T>> answers) {
+        return answers.stream().map(NodeAnswer::value).filter(Objects::nonNull);
+    }
+
+    boolean isOk() {
+        return exitCode == ExitCode.OK;
+    }
+}

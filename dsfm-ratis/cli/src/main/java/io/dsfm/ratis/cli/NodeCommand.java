@@ -151,8 +151,7 @@ final class NodeCommand extends DsfmCommand {
 
     /** Closes the node, waiting at most the timeout. The process exits afterwards in any case. */
     private static void close(DsfmNode node, long timeoutMillis) throws InterruptedException {
-        Thread closing = new Thread(node::close, "close");
-        closing.setDaemon(true);
+        Thread closing = Daemons.named("close").newThread(node::close);
         closing.start();
         closing.join(timeoutMillis);
     }
@@ -160,20 +159,17 @@ final class NodeCommand extends DsfmCommand {
     private void announce(NodeConfig config) {
         announce("node " + config.node() + " of group " + config.group() + " serves clients at "
                 + config.self().clientAddress());
+        String scheme = config.tls() == null ? "http://" : "https://";
         Api api = config.api();
         if (api != null) {
-            announce("its API port serves gRPC and JSON at " + scheme(config) + api.address());
+            announce("its API port serves gRPC and JSON at " + scheme + api.address());
         }
         HostPort http = config.self().httpAddress() == null
                 ? config.listening().httpAddress()
                 : config.self().httpAddress();
         if (http != null) {
-            announce("the group's live page is " + scheme(config) + http + "/");
+            announce("the group's live page is " + scheme + http + "/");
         }
-    }
-
-    private static String scheme(NodeConfig config) {
-        return config.tls() == null ? "http://" : "https://";
     }
 
     /** Prints a line, falling back to standard error, because a node can serve without standard output. */

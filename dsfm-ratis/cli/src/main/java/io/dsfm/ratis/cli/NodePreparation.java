@@ -8,7 +8,6 @@ import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.warmup.ClassArchive;
 import io.dsfm.ratis.warmup.Headroom;
 import io.dsfm.ratis.warmup.RestartTraining;
-import io.dsfm.ratis.warmup.ScratchDirectory;
 import io.dsfm.ratis.warmup.Training;
 import io.dsfm.ratis.warmup.WarmUp;
 import java.io.IOException;
@@ -62,24 +61,8 @@ final class NodePreparation {
      */
     static void start(BackgroundPreparation background, DsfmNode node, List<String> arguments, boolean isWarm) {
         NodeConfig config = node.config();
-        BackgroundPreparation.Node view = new BackgroundPreparation.Node() {
-            @Override
-            public boolean leads() {
-                return node.isLeaderReady();
-            }
-
-            @Override
-            public boolean isCaughtUp() {
-                return node.isReady();
-            }
-
-            @Override
-            public boolean isIdle() {
-                return node.isWaitingForLeader();
-            }
-        };
         background.start(
-                view,
+                new BackgroundPreparation.Node(node::isLeaderReady, node::isReady, node::isWaitingForLeader),
                 isWarm ? null : () -> warmUp(config, Duration.ZERO),
                 () -> createArchive(arguments, config.tls() != null));
     }
@@ -131,17 +114,14 @@ final class NodePreparation {
     }
 
     /** Runs the warm-up as an archive training, under load for the given time. Returns whether it succeeded. */
-    static boolean train(@Nullable NodeConfig config, @Nullable NodeTls tls, Duration load)
-            throws ConfigException, IOException, InterruptedException {
+    static boolean train(@Nullable NodeTls tls, Duration load) throws IOException, InterruptedException {
         try (QuietLogs quiet = QuietLogs.except(WarmUp.class.getPackageName())) {
             RestartTraining.run(scratch());
-            return WarmUp.train(
-                            scratch(), WARM_UP, load, tls == null || config == null ? null : tls.amongItself(config))
-                    > 0;
+            return WarmUp.train(scratch(), WARM_UP, load, tls) > 0;
         }
     }
 
     private static Path scratch() {
-        return ScratchDirectory.of(ProcessHandle.current());
+        return WarmUp.scratchOf(ProcessHandle.current());
     }
 }

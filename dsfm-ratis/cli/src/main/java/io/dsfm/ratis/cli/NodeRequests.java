@@ -34,6 +34,8 @@ import java.util.stream.Collectors;
  */
 final class NodeRequests {
 
+    static final Request<Welcome> WELCOME = client -> CompletableFuture.completedFuture(client.welcome());
+
     private static final int MAX_THREADS = 16;
 
     private NodeRequests() {}
@@ -116,22 +118,17 @@ final class NodeRequests {
         }
     }
 
-    /**
-     * Fetches the status of these nodes and of any other members they report, because the membership may have changed
-     * since the configuration was written.
-     */
-    static List<NodeAnswer<Status>> statusOfAll(List<NodeAddress> nodes, GroupOptions group)
-            throws ConfigException, InterruptedException {
-        return statusOfAll(nodes, group, group.deadline(), NodeClient::status);
-    }
-
-    /** Like {@link #statusOfAll(List, GroupOptions)}, without digests and metrics. */
+    /** Like {@link #statusOfAll}, without digests and metrics. */
     static List<NodeAnswer<Status>> glanceAtAll(List<NodeAddress> nodes, GroupOptions group, Duration timeout)
             throws ConfigException, InterruptedException {
         return statusOfAll(nodes, group, timeout, NodeClient::glance);
     }
 
-    private static List<NodeAnswer<Status>> statusOfAll(
+    /**
+     * Fetches the status of these nodes and of any other members they report, because the membership may have changed
+     * since the configuration was written.
+     */
+    static List<NodeAnswer<Status>> statusOfAll(
             List<NodeAddress> nodes, GroupOptions group, Duration timeout, Request<Status> request)
             throws ConfigException, InterruptedException {
         List<NodeAnswer<Status>> answers = new ArrayList<>(ask(nodes, group, timeout, request, false));
@@ -148,9 +145,7 @@ final class NodeRequests {
 
     /** Returns the reported members that are new, or that may have moved from an address where they did not answer. */
     private static List<NodeAddress> missing(List<NodeAnswer<Status>> answers, Set<NodeAddress> asked) {
-        return answers.stream()
-                .map(NodeAnswer::value)
-                .filter(Objects::nonNull)
+        return NodeAnswer.values(answers)
                 .flatMap(status -> status.getMembersList().stream())
                 .map(NodeAddress::of)
                 .distinct()
@@ -222,8 +217,7 @@ final class NodeRequests {
         if (group.config() != null) {
             return group.nodes();
         }
-        List<NodeAnswer<Welcome>> welcomes = ask(
-                group.nodes(), group, timeout, client -> CompletableFuture.completedFuture(client.welcome()), false);
+        List<NodeAnswer<Welcome>> welcomes = ask(group.nodes(), group, timeout, WELCOME, false);
         for (NodeAnswer<Welcome> answer : welcomes) {
             if (answer.value() != null) {
                 List<NodeAddress> members = new ArrayList<>();
@@ -246,7 +240,7 @@ final class NodeRequests {
             throws ConfigException, CommandException, InterruptedException {
         for (NodeAddress expected : members(group)) {
             if (expected.node().equals(node)) {
-                NodeAnswer<Boolean> answer = ask(expected, group, client -> CompletableFuture.completedFuture(true));
+                NodeAnswer<Welcome> answer = ask(expected, group, WELCOME);
                 if (answer.exitCode() != ExitCode.UNREACHABLE
                         && answer.address().equals(expected)) {
                     return expected;
@@ -261,8 +255,8 @@ final class NodeRequests {
         return members.stream()
                 .filter(member -> member.node().equals(node))
                 .findFirst()
-                .orElseThrow(() -> new CommandException(
-                        ExitCode.USAGE, "no such node: found '" + node + "'; accepted: one of " + members));
+                .orElseThrow(() ->
+                        CommandException.usage("no such node: found '" + node + "'; accepted: one of " + members));
     }
 
     /** Returns only the first answer that has a value, or else all answers. */
@@ -298,6 +292,12 @@ final class NodeRequests {
         }
     }
 
+    static <T> void requireAnyAnswer(List<NodeAnswer<T>> answers) throws CommandException {
+        if (answers.stream().noneMatch(NodeAnswer::isOk)) {
+            throw noneReachable(answers);
+        }
+    }
+
     /** Fails if any node denied permission. */
     static <T> void requirePermitted(List<NodeAnswer<T>> answers) throws CommandException {
         for (NodeAnswer<T> answer : answers) {
@@ -309,14 +309,9 @@ final class NodeRequests {
 
     /** Creates the exception that lists why each node failed. */
     static <T> CommandException noneReachable(List<NodeAnswer<T>> answers) {
-        StringBuilder message = new StringBuilder("no node can be reached:");
-        for (NodeAnswer<T> answer : answers) {
-            message.append(System.lineSeparator())
-                    .append("  ")
-                    .append(answer.address())
-                    .append(": ")
-                    .append(answer.reason());
-        }
-        return new CommandException(ExitCode.UNREACHABLE, message.toString());
+        String reasons = answers.stream()
+                .map(answer -> System.lineSeparator() + "  " + answer.address() + ": " + answer.reason())
+                .collect(Collectors.joining());
+        return CommandException.unreachable("no node can be reached:" + reasons);
     }
 }

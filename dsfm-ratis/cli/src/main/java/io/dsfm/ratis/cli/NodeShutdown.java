@@ -94,7 +94,6 @@ final class NodeShutdown implements AutoCloseable {
     private void halt(ExitCode exitCode, String message) {
         if (!message.isEmpty()) {
             err.println("dsfm node: " + message);
-            err.flush();
         }
         Runtime.getRuntime().halt(exitCode.code());
     }

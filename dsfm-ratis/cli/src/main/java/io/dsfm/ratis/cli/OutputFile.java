@@ -43,13 +43,12 @@ public final class OutputFile implements AutoCloseable {
 
     private static OutputStream create(Path path, boolean isPrivate) throws IOException {
         boolean isPosix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
-        FileAttribute<?>[] attributes = isPrivate && isPosix
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
-        return Channels.newOutputStream(Files.newByteChannel(
-                path, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), attributes));
+        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+        FileAttribute<?> ownerOnly = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+        return Channels.newOutputStream(
+                isPrivate && isPosix
+                        ? Files.newByteChannel(path, options, ownerOnly)
+                        : Files.newByteChannel(path, options));
     }
 
     /** Opens a file with the default permissions. */

@@ -44,30 +44,23 @@ final class PrepareCommand extends DsfmCommand {
     public Integer call() throws CommandException, ConfigException, InterruptedException {
         ClassArchive archive = ClassArchive.ofThisProgram()
                 .orElseThrow(
-                        () -> new CommandException(
-                                ExitCode.USAGE,
+                        () -> CommandException.usage(
                                 "a CDS archive cannot be used: DSFM_CACHE is 'off', there is no home directory, or the JVM options name another archive"));
         NodeConfig config = overrides.readIfGiven(configFile);
         boolean hasTls = config != null && NodeTls.load(config, String.valueOf(configFile)) != null;
         if (!NodePreparation.isProfiled() && spec.commandLine().getParseResult().hasMatchedOption("--training")) {
-            note("--training has no effect on Java " + Runtime.version().feature() + "; it needs Java "
-                    + JvmFlags.PROFILED_SINCE + " or later");
+            printError("dsfm: --training has no effect on Java "
+                    + Runtime.version().feature() + "; it needs Java " + JvmFlags.PROFILED_SINCE + " or later");
         }
         try {
             boolean isMade = archive.make(
                     NodePreparation.training(overrides.arguments(configFile), hasTls, training),
-                    step -> note(step + " ..."));
+                    step -> printError("dsfm: " + step + " ..."));
             print((isMade ? "created " : "already exists: ") + archive.file());
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "the CDS archive could not be created: file=" + archive.file() + ", " + e.getMessage(),
-                    e);
+            throw CommandException.failed(
+                    "the CDS archive could not be created: file=" + archive.file() + ", " + e.getMessage(), e);
         }
         return ExitCode.OK.code();
-    }
-
-    private void note(String message) {
-        printError("dsfm: " + message);
     }
 }

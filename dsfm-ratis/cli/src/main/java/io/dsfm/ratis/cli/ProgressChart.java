@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 
 /**
  * Draws each node's progress as a text chart, like the one on the live page. The further left a letter is, the more
@@ -25,21 +24,17 @@ final class ProgressChart {
 
     /** Returns one line per reachable node, and a legend. */
     static List<String> lines(List<NodeAnswer<Status>> answers) {
-        List<Status> statuses =
-                answers.stream().map(NodeAnswer::value).filter(Objects::nonNull).toList();
+        List<Status> statuses = NodeAnswer.values(answers).toList();
         long newest = statuses.stream().mapToLong(Status::getLastLogIndex).max().orElse(0);
         int nameWidth = statuses.stream()
                 .mapToInt(status -> status.getNode().length())
                 .max()
                 .orElse(0);
+        String line = "%-" + nameWidth + "s  |%s| %d results";
         List<String> lines = new ArrayList<>();
         for (Status status : statuses) {
             lines.add(String.format(
-                    Locale.ROOT,
-                    "%-" + nameWidth + "s  |%s| %d results",
-                    status.getNode(),
-                    lane(status, newest),
-                    status.getReleasedSequence()));
+                    Locale.ROOT, line, status.getNode(), lane(status, newest), status.getReleasedSequence()));
         }
         lines.add(LEGEND);
         return lines;

@@ -59,7 +59,6 @@ final class ProgressWatch {
         if (nowNanos - reported.printedNanos >= LINE_NANOS) {
             reported.printedNanos = nowNanos;
             err.println(node + ": " + progress.getActivity());
-            err.flush();
         }
         lastActivity = progress.getActivity();
         if (progress.hasRemaining() && progress.getRemaining() >= reported.leastRemaining) {

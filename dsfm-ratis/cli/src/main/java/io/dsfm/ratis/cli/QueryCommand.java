@@ -3,7 +3,6 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.config.EncodedText;
 import io.dsfm.statemachine.TextFormat;
 import java.util.List;
 import java.util.Locale;
@@ -46,7 +45,7 @@ final class QueryCommand extends GroupCommand {
         try (Formats formats = text.formats(group)) {
             format = formats.active();
         }
-        byte[] query = parse(format);
+        byte[] query = parseWords(words, format, format::parseQuery);
         if (from != null) {
             DatedAnswer answer = ask(from, query);
             print(new ResultText(format, text.json()).answer(answer.answer()));
@@ -73,15 +72,5 @@ final class QueryCommand extends GroupCommand {
                     answer.exitCode(), "the query got no answer: node=" + node + ", reason=" + answer.reason());
         }
         return answer.value();
-    }
-
-    private byte[] parse(TextFormat format) {
-        String line = String.join(" ", words);
-        try {
-            EncodedText.requireWhole(line);
-            return format.parseQuery(line);
-        } catch (IllegalArgumentException e) {
-            throw usageError(e.getMessage() + System.lineSeparator() + format.syntaxOf(line), e);
-        }
     }
 }

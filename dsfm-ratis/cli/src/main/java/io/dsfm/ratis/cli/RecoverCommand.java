@@ -160,17 +160,14 @@ final class RecoverCommand extends DsfmCommand {
     /** Locks a directory, so that no node starts on it meanwhile. */
     static StoppedDirectory hold(Path directory) throws CommandException {
         if (!Files.exists(directory.resolve(DataIdentity.FILE))) {
-            throw new CommandException(
-                    ExitCode.USAGE, "not a node's data directory or a complete copy of one: found " + directory);
+            throw CommandException.usage("not a node's data directory or a complete copy of one: found " + directory);
         }
         try {
             return StoppedDirectory.hold(directory)
-                    .orElseThrow(() -> new CommandException(
-                            ExitCode.USAGE,
+                    .orElseThrow(() -> CommandException.usage(
                             "a node is running on this directory; stop all nodes first: found " + directory));
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.FAILED, "the data cannot be read: directory=" + directory + ", " + e, e);
+            throw CommandException.failed("the data cannot be read: directory=" + directory + ", " + e, e);
         }
     }
 
@@ -181,10 +178,8 @@ final class RecoverCommand extends DsfmCommand {
                     && JoinState.isSameGroup(
                             other.joinState().identity(), first.joinState().identity());
             if (!isSame) {
-                throw new CommandException(
-                        ExitCode.USAGE,
-                        "the directories belong to different groups: " + first.directory() + " and "
-                                + other.directory());
+                throw CommandException.usage("the directories belong to different groups: " + first.directory()
+                        + " and " + other.directory());
             }
         }
     }
@@ -222,8 +217,7 @@ final class RecoverCommand extends DsfmCommand {
             Path path = PathText.onCommandLine(target);
             OutputTarget resolved = OutputTarget.of(path);
             if (resolved.isStandardOutput() || resolved.path().equals(Path.of("/dev/null"))) {
-                throw new CommandException(
-                        ExitCode.USAGE,
+                throw CommandException.usage(
                         "--accept-loss: found " + target
                                 + ", where the backup would be unusable; accepted: a file or a pipe other than standard output");
             }
@@ -244,10 +238,8 @@ final class RecoverCommand extends DsfmCommand {
         } catch (IOException | InvalidPathException e) {
             String marked = "; the old data is already marked as abandoned: run the command again, or delete the file '"
                     + AbandonedData.FILE + "' in each directory";
-            throw new CommandException(
-                    ExitCode.FAILED,
-                    "the backup cannot be written: file=" + target + ", " + e + (isMarked ? marked : ""),
-                    e);
+            throw CommandException.failed(
+                    "the backup cannot be written: file=" + target + ", " + e + (isMarked ? marked : ""), e);
         }
     }
 }

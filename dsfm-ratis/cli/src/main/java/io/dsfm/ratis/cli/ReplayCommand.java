@@ -16,6 +16,7 @@ import io.dsfm.ratis.replay.Replay;
 import io.dsfm.ratis.replay.ReplayEnd;
 import io.dsfm.ratis.replay.ReplayListener;
 import io.dsfm.ratis.replay.ReplayRange;
+import io.dsfm.ratis.replay.ReplayStart;
 import io.dsfm.ratis.replay.VersionReplay;
 import io.dsfm.ratis.replay.stored.StoredData;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -148,13 +149,11 @@ final class ReplayCommand extends DsfmCommand {
             report.onEnd(end);
             return (end.difference().isEmpty() ? ExitCode.OK : ExitCode.DIVERGENCE).code();
         } catch (UncheckedIOException e) {
-            throw new CommandException(ExitCode.FAILED, e.getMessage() + ": file=" + results, e);
+            throw CommandException.failed(e.getMessage() + ": file=" + results, e);
         } catch (IOException e) {
-            throw new CommandException(
-                    ExitCode.FAILED, "the data cannot be read: directory=" + directory + ", " + e, e);
+            throw CommandException.failed("the data cannot be read: directory=" + directory + ", " + e, e);
         } finally {
             out.flush();
-            err.flush();
         }
     }
 
@@ -203,7 +202,7 @@ final class ReplayCommand extends DsfmCommand {
     }
 
     private CommandException unwritable(Exception e) {
-        return new CommandException(ExitCode.FAILED, "--results cannot be written: file=" + results + ", " + e, e);
+        return CommandException.failed("--results cannot be written: file=" + results + ", " + e, e);
     }
 
     private ReplayRange range() {
@@ -217,18 +216,14 @@ final class ReplayCommand extends DsfmCommand {
     /** Returns the variants named by the options or the configuration; empty if neither names one. */
     private List<Named> named(StoredData data, @Nullable NodeConfig config) throws Exception {
         ReplayVariants available = variants(data, config);
-        List<String> names;
-        if (variants != null && variants.variant != null) {
-            names = List.of(variants.variant);
-        } else if (variants != null && variants.compared != null) {
-            names = variants.compared;
-        } else {
+        if (variants == null) {
             return available.configured();
         }
-        if (variants != null && variants.compared != null && names.size() != 2) {
-            throw usageError("--compare: found " + names.size() + " variants; accepted: two, as in A,B");
+        List<String> compared = variants.compared;
+        if (compared != null && compared.size() != 2) {
+            throw usageError("--compare: found " + compared.size() + " variants; accepted: two, as in A,B");
         }
-        return available.find(names);
+        return available.find(compared == null ? List.of(variants.variant) : compared);
     }
 
     private static ReplayVariants variants(StoredData data, @Nullable NodeConfig config) throws Exception {
@@ -283,8 +278,7 @@ final class ReplayCommand extends DsfmCommand {
                     "'" + versions.laterName() + "' cannot read the snapshots of '" + versions.earlierName() + "'",
                     "a provider whose readsSnapshotsOf returns true for that version"));
         }
-        ReplayListener listener = new ReplayNotes(err());
-        VersionComparison found = new VersionReplay(data, versions, range, outputBytes, listener)
+        VersionComparison found = new VersionReplay(data, versions, range, outputBytes, new Notes(err()))
                 .run()
                 .report();
         if (json) {
@@ -320,6 +314,21 @@ final class ReplayCommand extends DsfmCommand {
                 throw new TypeConversionException("found '" + value + "'; accepted: a sequence from 1, or 'first'");
             }
             return Long.parseLong(value);
+        }
+    }
+
+    /** Prints only the notes and the start of a replay, for version comparisons, which report their findings at the end. */
+    private record Notes(PrintWriter err) implements ReplayListener {
+
+        @Override
+        public void onNote(String note) {
+            err.println("note: " + note);
+        }
+
+        @Override
+        public void onStart(ReplayStart start) {
+            err.println("starts after sequence " + start.sequence() + ", runs to index "
+                    + start.survey().lastIndex());
         }
     }
 }

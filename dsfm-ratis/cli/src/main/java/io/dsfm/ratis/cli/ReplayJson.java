@@ -16,7 +16,6 @@ import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
-import java.util.HexFormat;
 import java.util.Locale;
 
 /**
@@ -30,18 +29,15 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
     @Override
     public void onNote(String note) {
         err.println("note: " + note);
-        err.flush();
     }
 
     @Override
     public void onStart(ReplayStart start) {
         ObjectNode node = object().put("sequence", start.sequence()).put("index", start.index());
         node.put("digest", hex(start.digest()));
-        if (start.snapshot() == null) {
-            node.putNull("snapshot");
-        } else {
-            node.put("snapshot", start.snapshot().file().toString());
-        }
+        node.put(
+                "snapshot",
+                start.snapshot() == null ? null : start.snapshot().file().toString());
         node.put("lastIndex", start.survey().lastIndex())
                 .put("settledSequence", start.settledSequence())
                 .put("torn", start.survey().torn());
@@ -92,11 +88,9 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
             node.put("clientId", input.clientId())
                     .put("requestNumber", input.number())
                     .put("input", format.formatInput(ByteBuffer.wrap(input.bytes())))
-                    .put("inputHex", HexFormat.of().formatHex(input.bytes()));
+                    .put("inputHex", hex(input.bytes()));
         }
-        ArrayNode sides = node.putArray("variants");
-        sides.add(side(between.first()));
-        sides.add(side(between.second()));
+        node.putArray("variants").add(side(between.first())).add(side(between.second()));
         return node;
     }
 

@@ -16,7 +16,6 @@ import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +51,6 @@ final class ReplayText implements ReplayReport {
     @Override
     public void onNote(String note) {
         err.println("note: " + note);
-        err.flush();
     }
 
     @Override
@@ -72,7 +70,6 @@ final class ReplayText implements ReplayReport {
             err.println(
                     "note: the log ends with " + started.survey().torn() + ": the node had not finished writing it");
         }
-        err.flush();
         out.printf(Locale.ROOT, "%12s %12s  %-30s  %s%n", "sequence", "index", "time", "digest");
     }
 
@@ -101,7 +98,6 @@ final class ReplayText implements ReplayReport {
                     index,
                     100 * done / all,
                     perSecond(sequence - start.sequence(), now - startNanos));
-            err.flush();
         }
     }
 
@@ -112,7 +108,6 @@ final class ReplayText implements ReplayReport {
         if (end.executed() == 0 && end.difference().isEmpty()) {
             err.println(
                     "nothing was executed: this part of the log has no inputs; use --from first to start at the oldest retained state");
-            err.flush();
             return;
         }
         long nanos = nanoClock.getAsLong() - startNanos;
@@ -130,7 +125,6 @@ final class ReplayText implements ReplayReport {
                         ? "all of them are known to be committed"
                         : "known to be committed: up to sequence " + settled + "; the " + open
                                 + " after it are in this node's log, but may not be committed");
-        err.flush();
     }
 
     private void show(Difference difference) {
@@ -160,7 +154,7 @@ final class ReplayText implements ReplayReport {
         } else {
             out.println("  input of client " + input.clientId() + ", request " + input.number()
                     + (input.caller().isEmpty() ? "" : ", caller " + input.caller()) + ": "
-                    + HexFormat.of().formatHex(input.bytes()));
+                    + hex(input.bytes()));
             out.println("    " + format.formatInput(ByteBuffer.wrap(input.bytes())));
         }
     }

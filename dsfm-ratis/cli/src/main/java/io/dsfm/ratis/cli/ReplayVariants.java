@@ -81,7 +81,7 @@ record ReplayVariants(
     /** Returns every available provider of the application, starting with the stored and the configured jars. */
     List<StateMachineProvider> all(String variant) throws ConfigException, IOException {
         List<StateMachineProvider> all = new ArrayList<>(stored(variant));
-        for (InstanceProfile instance : config == null ? List.<InstanceProfile>of() : config.instances()) {
+        for (InstanceProfile instance : instances()) {
             Path jar = instance.jar();
             if (jar != null) {
                 all.add(open(jar, instance.variant()));
@@ -112,12 +112,12 @@ record ReplayVariants(
                 : stored(variant).stream().filter(fits).findFirst().orElse(null);
     }
 
+    private List<InstanceProfile> instances() {
+        return config == null ? List.of() : config.instances();
+    }
+
     private @Nullable InstanceProfile entry(String name) {
-        if (config == null) {
-            return null;
-        }
-        List<InstanceProfile> all = config.instances();
-        return all.stream()
+        return instances().stream()
                 .filter(instance ->
                         instance.name().equals(name) || instance.label().equals(name))
                 .findFirst()

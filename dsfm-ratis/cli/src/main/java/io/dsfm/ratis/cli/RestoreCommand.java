@@ -73,8 +73,7 @@ final class RestoreCommand extends DsfmCommand {
         } catch (NoSuchFileException e) {
             throw new CommandException(ExitCode.USAGE, "no such file: " + e.getFile(), e);
         } catch (IOException | InvalidPathException e) {
-            throw new CommandException(
-                    ExitCode.FAILED, "the restore failed and was rolled back: file=" + file + ", " + e, e);
+            throw CommandException.failed("the restore failed and was rolled back: file=" + file + ", " + e, e);
         }
     }
 

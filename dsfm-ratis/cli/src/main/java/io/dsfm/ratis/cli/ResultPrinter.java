@@ -62,8 +62,7 @@ final class ResultPrinter {
         if (failure == null || failure.isBrokenPipe()) {
             return exitCode;
         }
-        throw new CommandException(
-                ExitCode.FAILED,
+        throw CommandException.failed(
                 failure.getMessage() + ": unprinted results=" + missing
                         + "; their inputs were submitted, and no further inputs were read",
                 failure);

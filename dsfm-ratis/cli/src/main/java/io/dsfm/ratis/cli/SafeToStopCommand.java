@@ -41,7 +41,10 @@ final class SafeToStopCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-        String node = node();
+        String node = named != null ? named : group.nodeName();
+        if (node == null) {
+            throw usageError("name the node to stop, or give its configuration with --config FILE");
+        }
         GroupWait wait = new GroupWait(group, err());
         StopRule rule = new StopRule(node);
         rule.judge(wait.poll()); // the baseline, so that even a short deadline gets a verdict
@@ -52,28 +55,16 @@ final class SafeToStopCommand extends GroupCommand {
                 verdict = confirm(node, answers, rule, wait, verdict);
             }
             if (verdict.outcome() == Outcome.NOT_A_MEMBER && named != null) {
-                throw new CommandException(ExitCode.USAGE, "no such node: found '" + node + "'; " + verdict.reason());
+                throw CommandException.usage("no such node: found '" + node + "'; " + verdict.reason());
             }
             if (verdict.outcome() == Outcome.SAFE || verdict.outcome() == Outcome.NOT_A_MEMBER) {
                 print("it is safe to stop " + node + ": " + verdict.reason());
                 return ExitCode.OK.code();
             }
             if (verdict.outcome() == Outcome.NEVER || !wait.pause(verdict.reason())) {
-                throw new CommandException(
-                        ExitCode.FAILED, "stopping " + node + " would interrupt the group: " + verdict.reason());
+                throw CommandException.failed("stopping " + node + " would interrupt the group: " + verdict.reason());
             }
         }
-    }
-
-    private String node() throws Exception {
-        if (named != null) {
-            return named;
-        }
-        String self = group.nodeName();
-        if (self == null) {
-            throw usageError("name the node to stop, or give its configuration with --config FILE");
-        }
-        return self;
     }
 
     /** Announces the stop and judges again. A node that is down, or too old for announcements, needs no second look. */
@@ -89,16 +80,13 @@ final class SafeToStopCommand extends GroupCommand {
         if (target == null) {
             return safe;
         }
-        NodeAnswer<Boolean> announced =
-                wait.ask(target, client -> client.announceStop(notice).thenApply(done -> true));
-        Verdict verdict = announced.value() == null
+        NodeAnswer<?> announced = wait.ask(target, client -> client.announceStop(notice));
+        Verdict verdict = !announced.isOk()
                 ? new Verdict(Outcome.NOT_YET, "cannot announce the stop: " + announced.reason())
                 : rule.judgeAgain(wait.poll());
         if (verdict.outcome() != Outcome.SAFE) {
-            wait.ask(
-                    target,
-                    client -> client.announceStop(
-                            notice.toBuilder().setCancel(true).build()));
+            StopNotice cancellation = notice.toBuilder().setCancel(true).build();
+            wait.ask(target, client -> client.announceStop(cancellation));
             Thread.sleep(ThreadLocalRandom.current().nextLong(BACKOFF_MILLIS_MAX));
         }
         return verdict;

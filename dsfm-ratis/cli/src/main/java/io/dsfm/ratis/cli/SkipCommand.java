@@ -54,16 +54,14 @@ final class SkipCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
-        List<NodeAnswer<Status>> answers =
-                NodeRequests.glanceAtAll(NodeRequests.members(group), group, group.deadline());
+        List<NodeAnswer<Status>> answers = NodeRequests.glanceAtAll(group);
         GroupIds.requireOne(answers);
-        List<NodeAnswer<Status>> reachable =
-                answers.stream().filter(answer -> answer.value() != null).toList();
-        if (reachable.isEmpty()) {
-            throw NodeRequests.noneReachable(answers);
-        }
-        List<Status> statuses = reachable.stream().map(NodeAnswer::value).toList();
-        List<NodeAddress> nodes = reachable.stream().map(NodeAnswer::address).toList();
+        NodeRequests.requireAnyAnswer(answers);
+        List<Status> statuses = NodeAnswer.values(answers).toList();
+        List<NodeAddress> nodes = answers.stream()
+                .filter(NodeAnswer::isOk)
+                .map(NodeAnswer::address)
+                .toList();
         SkippedInput input = choose(statuses);
         if (isFinal(statuses, input)) {
             ask(nodes, SkipStep.CHECK_INPUT, input); // for the permission
@@ -77,8 +75,7 @@ final class SkipCommand extends GroupCommand {
         }
         if (!objections.isEmpty()) {
             objections(nodes, SkipStep.CANCEL_HOLD, input);
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "nothing was skipped, because the input may have a result: " + String.join("; ", objections));
         }
         objections(nodes, SkipStep.SKIP_INPUT, input);
@@ -114,8 +111,7 @@ final class SkipCommand extends GroupCommand {
                 .stream()
                         .map(input -> describe(input) + (isFinal(statuses, input) ? " (already skipped)" : " (stuck)"))
                         .collect(Collectors.joining("; "));
-        throw new CommandException(
-                ExitCode.FAILED,
+        throw CommandException.failed(
                 found.isEmpty()
                         ? "nothing was skipped, because no instance has thrown on that input, or been in it for"
                                 + " arbiter.stall: sequence=" + sequence + (list.isEmpty() ? "" : "; found: " + list)
@@ -152,8 +148,7 @@ final class SkipCommand extends GroupCommand {
     private static void requireVoters(List<Status> statuses) throws CommandException {
         Set<String> missing = absent(statuses, MemberStatus::getVotes);
         if (!missing.isEmpty()) {
-            throw new CommandException(
-                    ExitCode.UNREACHABLE,
+            throw CommandException.unreachable(
                     "nothing was changed, because a voter that does not answer may have released a result: nodes="
                             + missing + "; start it, and repeat the command");
         }

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
@@ -50,25 +49,25 @@ final class StatusCommand extends GroupCommand {
         }
         if (watch == null) {
             show();
-        } else {
-            while (!Thread.interrupted()) {
-                try {
-                    show();
-                } catch (CommandException e) {
-                    printError(e.getMessage()); // keep watching: the group may come back
-                }
-                Thread.sleep(watch.toMillis());
+        }
+        while (watch != null && !Thread.interrupted()) {
+            try {
+                show();
+            } catch (CommandException e) {
+                printError(e.getMessage()); // keep watching: the group may come back
             }
+            Thread.sleep(watch.toMillis());
         }
         return ExitCode.OK.code();
     }
 
     private void show() throws Exception {
-        List<NodeAnswer<Status>> answers =
-                self ? NodeRequests.ask(nodes(), group, NodeClient::status) : NodeRequests.statusOfAll(nodes(), group);
+        List<NodeAnswer<Status>> answers = self
+                ? NodeRequests.ask(nodes(), group, NodeClient::status)
+                : NodeRequests.statusOfAll(nodes(), group, group.deadline(), NodeClient::status);
         PrintWriter out = out();
         if (json) {
-            out.println(new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(StatusJson.of(answers)));
+            out.println(StatusJson.of(answers).toPrettyString());
         } else if (answers.stream().anyMatch(answer -> answer.value() != null)) {
             List<String> lines = new ArrayList<>(StatusTable.lines(answers, Ansi.AUTO));
             if (watch != null) {
@@ -80,21 +79,16 @@ final class StatusCommand extends GroupCommand {
         }
         out.flush();
         GroupIds.requireOne(answers);
-        if (answers.stream().allMatch(answer -> answer.value() == null)) {
-            throw NodeRequests.noneReachable(answers);
-        }
+        NodeRequests.requireAnyAnswer(answers);
         if (self) {
-            for (NodeAnswer<Status> answer : answers) {
-                requireHealth(answer.value());
-            }
+            requireHealth(answers.get(0).value());
         }
     }
 
     /** Fails if the node is not ready. An older node does not tell, and passes if it has a trusted instance. */
     static void requireHealth(@Nullable Status status) throws CommandException {
         if (status != null && status.hasReady() && !status.getReady()) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "this node is not ready: node=" + status.getNode() + ", " + status.getReadyReason());
         }
         if (status == null || hasHealthyInstance(status)) {
@@ -103,18 +97,14 @@ final class StatusCommand extends GroupCommand {
         String instances = status.getInstancesList().stream()
                 .map(instance -> StatusTable.nameOf(instance) + " is " + instance.getState())
                 .collect(Collectors.joining(", "));
-        throw new CommandException(
-                ExitCode.FAILED,
-                "this node has no trusted instance: node=" + status.getNode() + ", " + instances
-                        + "; see its log for the cause");
+        throw CommandException.failed("this node has no trusted instance: node=" + status.getNode() + ", " + instances
+                + "; see its log for the cause");
     }
 
     static boolean hasHealthyInstance(Status status) {
-        return status.getInstancesList().stream().anyMatch(StatusCommand::isHealthy);
-    }
-
-    private static boolean isHealthy(InstanceStatus instance) {
-        return instance.getState().equals("trusted") || instance.getState().isEmpty(); // older nodes send no state
+        return status.getInstancesList().stream()
+                .map(InstanceStatus::getState)
+                .anyMatch(state -> state.equals("trusted") || state.isEmpty()); // older nodes send no state
     }
 
     private List<NodeAddress> nodes() throws Exception {

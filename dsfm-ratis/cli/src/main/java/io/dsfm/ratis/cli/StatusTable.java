@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Help.Ansi;
 
@@ -56,15 +57,14 @@ final class StatusTable {
         for (NodeAnswer<Status> answer : answers) {
             Status status = answer.value();
             if (status == null) {
-                nodes.addPadded(NONE, name(answer), answer.address().address(), "unreachable");
+                nodes.addPadded(
+                        NONE, orNone(answer.address().node()), answer.address().address(), "unreachable");
             } else {
                 addNode(nodes, answer.address(), status);
                 status.getInstancesList().forEach(instance -> addInstance(instances, status.getNode(), instance));
             }
         }
-        answers.stream()
-                .map(NodeAnswer::value)
-                .filter(status -> status != null)
+        NodeAnswer.values(answers)
                 .findFirst()
                 .ifPresent(status -> lines.add("group " + status.getGroup() + ", application " + status.getApplication()
                         + ", specification version " + status.getSpecificationVersion() + identities(answers)));
@@ -78,19 +78,16 @@ final class StatusTable {
 
     /** The group id, or all ids if they differ. */
     private static String identities(List<NodeAnswer<Status>> answers) {
-        String identities = answers.stream()
-                .map(NodeAnswer::value)
-                .filter(status -> status != null && !status.getGroupIdentity().isEmpty())
-                .map(status -> status.getGroupIdentity())
+        String identities = NodeAnswer.values(answers)
+                .map(Status::getGroupIdentity)
+                .filter(identity -> !identity.isEmpty())
                 .distinct()
                 .collect(Collectors.joining(" and "));
         return identities.isEmpty() ? "" : ", group id " + identities;
     }
 
-    private static String name(NodeAnswer<Status> answer) {
-        return answer.address().node().equals(NodeAddress.UNNAMED)
-                ? NONE
-                : answer.address().node();
+    private static String orNone(String text) {
+        return text.isEmpty() ? NONE : text;
     }
 
     private static void addNode(TextTable table, NodeAddress address, Status status) {
@@ -100,9 +97,7 @@ final class StatusTable {
                 address.address(),
                 status.getLeaderReady() ? role + ", ready" : role,
                 status.getTerm(),
-                status.getLeader().getNode().isEmpty()
-                        ? NONE
-                        : status.getLeader().getNode(),
+                orNone(status.getLeader().getNode()),
                 status.getLastLogIndex() < 0 ? NONE : status.getLastLogIndex(),
                 status.getCommitIndex(),
                 status.getAppliedIndex(),
@@ -119,41 +114,24 @@ final class StatusTable {
         return instance.getName().isEmpty() ? instance.getVariant() : instance.getName();
     }
 
+    /** A shadow has no wins, and its digest may belong to another version, so those columns stay empty. */
     private static void addInstance(TextTable table, String node, InstanceStatus instance) {
-        if (instance.hasCandidate()) {
-            addShadow(table, node, instance);
-            return;
-        }
+        boolean isShadow = instance.hasCandidate();
+        boolean hasLead = !isShadow && instance.getWins() != 0;
+        String shadowState = instance.getState().equals("in use") ? "activated" : "shadow";
         table.add(
                 node,
                 instance.getOrdinal(),
                 nameOf(instance),
-                instance.getState().isEmpty() ? NONE : instance.getState(),
+                isShadow ? shadowState : orNone(instance.getState()),
                 instance.getAppliedIndex(),
                 instance.getSequence(),
-                instance.getDigest() == 0 ? "-" : HexFormat.of().toHexDigits(instance.getDigest()),
-                instance.getWins(),
-                instance.getDuplicates(),
-                instance.getWins() == 0 ? NONE : micros(instance.getLeadMedianNanos()),
-                instance.getWins() == 0 ? NONE : micros(instance.getLeadP99Nanos()),
+                isShadow || instance.getDigest() == 0 ? NONE : HexFormat.of().toHexDigits(instance.getDigest()),
+                isShadow ? NONE : instance.getWins(),
+                isShadow ? NONE : instance.getDuplicates(),
+                hasLead ? micros(instance.getLeadMedianNanos()) : NONE,
+                hasLead ? micros(instance.getLeadP99Nanos()) : NONE,
                 instance.getBehindInputs());
-    }
-
-    /** A shadow has no wins, and its digest may belong to another version, so those columns stay empty. */
-    private static void addShadow(TextTable table, String node, InstanceStatus shadow) {
-        table.add(
-                node,
-                shadow.getOrdinal(),
-                nameOf(shadow),
-                shadow.getState().equals("in use") ? "activated" : "shadow",
-                shadow.getAppliedIndex(),
-                shadow.getSequence(),
-                NONE,
-                NONE,
-                NONE,
-                NONE,
-                NONE,
-                shadow.getBehindInputs());
     }
 
     private static String describe(InstanceStatus instance) {
@@ -172,16 +150,14 @@ final class StatusTable {
     private static void addProblems(List<String> lines, List<NodeAnswer<Status>> answers, Ansi ansi) {
         for (NodeAnswer<Status> answer : answers) {
             Status status = answer.value();
-            if (status != null) {
-                status.getWarningsList()
-                        .forEach(warning -> lines.add(ansi.string("@|red " + answer.address() + ": |@") + warning));
-            }
+            UnaryOperator<String> red = what -> ansi.string("@|red " + answer.address() + what + ": |@");
             if (status == null) {
-                lines.add(ansi.string("@|red " + answer.address() + " cannot be reached: |@") + answer.reason());
+                lines.add(red.apply(" cannot be reached") + answer.reason());
                 continue;
             }
+            status.getWarningsList().forEach(warning -> lines.add(red.apply("") + warning));
             if (status.hasReady() && !status.getReady()) {
-                lines.add(ansi.string("@|red " + answer.address() + " is not ready: |@") + status.getReadyReason());
+                lines.add(red.apply(" is not ready") + status.getReadyReason());
             }
             status.getInstancesList().stream()
                     .filter(InstanceStatus::hasCandidate)
@@ -191,8 +167,7 @@ final class StatusTable {
                         + ": the set of voters is changing; meanwhile results are released only when committed");
             }
             if (status.getDivergences() > 0) {
-                lines.add(ansi.string("@|red " + answer.address() + " saw " + status.getDivergences()
-                                + " divergences, the last: |@")
+                lines.add(red.apply(" saw " + status.getDivergences() + " divergences, the last")
                         + status.getLastDivergence()
                         + (status.getLastDivergenceInput().isEmpty()
                                 ? ""
@@ -202,8 +177,7 @@ final class StatusTable {
                 }
             }
             if (!status.getSnapshotTrouble().isEmpty()) {
-                lines.add(ansi.string("@|red " + answer.address() + " has a snapshot problem: |@")
-                        + status.getSnapshotTrouble());
+                lines.add(red.apply(" has a snapshot problem") + status.getSnapshotTrouble());
             }
             if (status.getDenials() > 0) {
                 lines.add(answer.address() + " denied " + status.getDenials()

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,9 +57,7 @@ final class StopRule {
 
     /** Returns the leader's status or, without a leader, the most recent one. */
     private static Status view(List<NodeAnswer<Status>> answers) {
-        return answers.stream()
-                .map(NodeAnswer::value)
-                .filter(Objects::nonNull)
+        return NodeAnswer.values(answers)
                 .max(Comparator.comparing(Status::getLeaderReady)
                         .thenComparingLong(Status::getTerm)
                         .thenComparingLong(Status::getCommitIndex))
@@ -69,9 +66,7 @@ final class StopRule {
 
     /** Like {@link #judge}, but keeps the baseline. */
     Verdict judgeAgain(List<NodeAnswer<Status>> answers) {
-        Map<String, Status> statuses = answers.stream()
-                .map(NodeAnswer::value)
-                .filter(Objects::nonNull)
+        Map<String, Status> statuses = NodeAnswer.values(answers)
                 .collect(Collectors.toMap(Status::getNode, status -> status, (one, other) -> one));
         Status view = view(answers);
         List<MemberStatus> members = view.getMembersCount() > 0 ? view.getMembersList() : allAsVoters(answers);
@@ -82,11 +77,8 @@ final class StopRule {
         if (view.getVotersChanging()) {
             return new Verdict(Outcome.NOT_YET, "the voters are changing");
         }
-        if (members.stream().noneMatch(member -> member.getNode().equals(node))) {
-            return new Verdict(
-                    Outcome.NOT_A_MEMBER,
-                    "the members are "
-                            + members.stream().map(MemberStatus::getNode).toList());
+        if (MemberSteps.find(members, node).isEmpty()) {
+            return new Verdict(Outcome.NOT_A_MEMBER, "the members are " + MemberSteps.names(members));
         }
         if (!voters.contains(node)) {
             return new Verdict(Outcome.SAFE, "it is not a voter");

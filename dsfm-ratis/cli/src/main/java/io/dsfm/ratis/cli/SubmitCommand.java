@@ -74,7 +74,7 @@ final class SubmitCommand extends GroupCommand {
 
     private int submit(long id, TextFormat format, ResultText resultText) throws Exception {
         boolean lines = words.equals(List.of(STANDARD_INPUT));
-        byte[] input = lines ? new byte[0] : parse(format, String.join(" ", words));
+        byte[] input = lines ? new byte[0] : parseWords(words, format, format::parseInput);
 
         try (GroupClient client = GroupClient.connect(options(id, group.left()))) {
             GroupAnswers.await(client.ready(), group, "no leader opened a session");
@@ -94,8 +94,7 @@ final class SubmitCommand extends GroupCommand {
             if (e.isBrokenPipe()) {
                 throw e;
             }
-            throw new CommandException(
-                    ExitCode.FAILED, e.getMessage() + "; the input was still executed: sequence=" + sequence, e);
+            throw CommandException.failed(e.getMessage() + "; the input was still executed: sequence=" + sequence, e);
         }
     }
 
@@ -105,15 +104,6 @@ final class SubmitCommand extends GroupCommand {
                     group.addresses(), group.group(), id, window, deadline, group.tls(), group.groupId());
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private byte[] parse(TextFormat format, String line) {
-        try {
-            EncodedText.requireWhole(line);
-            return format.parseInput(line);
-        } catch (IllegalArgumentException e) {
-            throw usageError(e.getMessage() + System.lineSeparator() + format.syntaxOf(line), e);
         }
     }
 

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class SubscriberCommand extends GroupCommand {
 
-    /** Creates the command. */
-    protected SubscriberCommand() {}
-
     /** Returns stream options with the addresses, the expected group and the TLS settings. */
     protected final StreamOptions.Builder streamOptions() throws ConfigException {
         return StreamOptions.builder(group.addresses())

@@ -82,7 +82,7 @@ abstract class SwitchCommand extends GroupCommand {
             }
             Optional<String> excess = maxPause == null ? Optional.empty() : pause.excessOver(maxPause);
             if (excess.isPresent()) {
-                throw new CommandException(ExitCode.FAILED, "nothing was changed, because " + excess.get());
+                throw CommandException.failed("nothing was changed, because " + excess.get());
             }
         } catch (CommandException e) {
             if (!isDryRun) {
@@ -95,16 +95,11 @@ abstract class SwitchCommand extends GroupCommand {
 
     private void requireOneJar(List<NodeAnswer<VersionTried>> tried, @Nullable Long expected) throws CommandException {
         List<Long> jars = Stream.concat(
-                        Stream.ofNullable(expected),
-                        tried.stream()
-                                .map(NodeAnswer::value)
-                                .filter(Objects::nonNull)
-                                .map(VersionTried::getJar))
+                        Stream.ofNullable(expected), NodeAnswer.values(tried).map(VersionTried::getJar))
                 .distinct()
                 .toList();
         if (jars.size() > 1) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "this command changed nothing, because a node has another jar for version " + version
                             + ": it missed a deploy, or another deploy is running. Run 'dsfm deploy' again, or with --abandon");
         }
@@ -128,8 +123,7 @@ abstract class SwitchCommand extends GroupCommand {
         }
         if (!breaking.isEmpty()) {
             String indent = System.lineSeparator() + "  ";
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "nothing was changed, because version " + version + " would break clients or consumers:" + indent
                             + String.join(indent, breaking) + System.lineSeparator()
                             + "Undo these changes, or add --allow-breaking-changes if nothing depends on them.");
@@ -203,10 +197,8 @@ abstract class SwitchCommand extends GroupCommand {
                     client -> group.progress().follow(client).activate(version, jar));
             Activated done = answer.value();
             if (done != null && !done.getProblem().isEmpty()) {
-                throw new CommandException(
-                        ExitCode.FAILED,
-                        "the group stays on version " + done.getVersion()
-                                + ", because its state has changed since the trial: " + done.getProblem());
+                throw CommandException.failed("the group stays on version " + done.getVersion()
+                        + ", because its state has changed since the trial: " + done.getProblem());
             }
             if (done != null) {
                 return String.format(
@@ -254,8 +246,7 @@ abstract class SwitchCommand extends GroupCommand {
         }
         List<String> reasons = reasons(tried, voters, reachable, isDespiteDifferences);
         if (!reasons.isEmpty()) {
-            throw new CommandException(
-                    ExitCode.FAILED,
+            throw CommandException.failed(
                     "nothing was changed, because not every node can switch to version " + version + ":"
                             + System.lineSeparator() + "  "
                             + String.join(System.lineSeparator() + "  ", reasons));

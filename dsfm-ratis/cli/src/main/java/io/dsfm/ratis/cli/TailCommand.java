@@ -92,11 +92,12 @@ final class TailCommand extends GroupCommand {
             throw usageError("--count: found " + count + "; accepted: a number from 1");
         }
         try (Formats formats = text.formats(group)) {
-            return tail(formats);
+            tail(formats);
+            return ExitCode.OK.code();
         }
     }
 
-    private int tail(Formats formats) throws Exception {
+    private void tail(Formats formats) throws Exception {
         StreamOptions options = StreamOptions.builder(group.addresses())
                 .group(group.group())
                 .groupId(group.groupId())
@@ -112,16 +113,16 @@ final class TailCommand extends GroupCommand {
                     target != null && target.isStandardOutput() ? new PrintWriter(Writer.nullWriter()) : out();
             try (OutputStream bytes =
                     target == null ? OutputStream.nullOutputStream() : new BufferedOutputStream(target.openInPlace())) {
-                return show(stream, formats, out, bytes).code();
+                show(stream, formats, out, bytes);
             }
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "the results cannot be written: file=" + raw + ", " + e, e);
+            throw CommandException.failed("the results cannot be written: file=" + raw + ", " + e, e);
         } catch (StreamEndedException e) {
             throw new CommandException(e.missing() == null ? ExitCode.FAILED : ExitCode.NOT_PERMITTED, message(e), e);
         }
     }
 
-    private ExitCode show(ResultStream stream, Formats formats, PrintWriter out, OutputStream bytes)
+    private void show(ResultStream stream, Formats formats, PrintWriter out, OutputStream bytes)
             throws IOException, InterruptedException, CommandException, ConfigException {
         boolean isColoured = !text.json() && Ansi.AUTO.enabled();
         long left = count == null ? Long.MAX_VALUE : count;
@@ -146,17 +147,14 @@ final class TailCommand extends GroupCommand {
         } finally {
             out.flush();
         }
-        return ExitCode.OK;
     }
 
     private void requireConnected(ResultStream stream) throws CommandException {
         if (stream.disconnectedFor().compareTo(group.deadline()) > 0) {
             long next = stream.nextSequence();
-            throw new CommandException(
-                    ExitCode.UNREACHABLE,
-                    "no node is sending results: "
-                            + (next > 0 ? "resume with --from " + next + ", " : "")
-                            + "last failure: " + stream.lastFailure());
+            throw CommandException.unreachable("no node is sending results: "
+                    + (next > 0 ? "resume with --from " + next + ", " : "")
+                    + "last failure: " + stream.lastFailure());
         }
     }
 
@@ -168,8 +166,7 @@ final class TailCommand extends GroupCommand {
         long newest = stream.newestSequence();
         boolean isBeyond = newest != ResultStream.UNKNOWN && from > newest + 1 && stream.nextSequence() == from;
         if (isBeyond && group.left().compareTo(STEP) < 0) {
-            throw new CommandException(
-                    ExitCode.UNREACHABLE,
+            throw CommandException.unreachable(
                     "there is no result with this sequence yet: --from " + from + ", newest=" + newest + ", waited="
                             + group.deadline().toMillis()
                             + "ms; use --from next to wait for new results without a timeout");

@@ -29,7 +29,6 @@ record TailText(
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final long NANOS = 1_000_000_000L;
     private static final String EVENT_INDENT = " ".repeat(31);
 
     /** Returns one or more lines, without a final line break. */
@@ -38,19 +37,14 @@ record TailText(
     }
 
     private String plain(StreamResult result) {
-        String time =
-                TIME.format(Instant.ofEpochSecond(result.timestampNanos() / NANOS, result.timestampNanos() % NANOS));
+        String time = TIME.format(Instant.ofEpochSecond(0, result.timestampNanos()));
         String method = method(result);
         String who = result.isTimer()
                 ? "timer " + result.number()
                 : result.clientId() + "#" + result.number() + "  " + (method.isEmpty() ? "" : method + " ")
                         + format.formatReply(ByteBuffer.wrap(result.reply()));
-        StringBuilder lines = new StringBuilder();
-        lines.append(coloured(1, String.format(Locale.ROOT, "%12d", result.sequence())))
-                .append("  ")
-                .append(time)
-                .append("  ")
-                .append(who);
+        String sequence = coloured(1, String.format(Locale.ROOT, "%12d", result.sequence()));
+        StringBuilder lines = new StringBuilder(sequence + "  " + time + "  " + who);
         if (request != null) {
             String caller = request.getCaller().isEmpty() ? "" : " by " + new TextNode(request.getCaller());
             String text = request.hasInput()

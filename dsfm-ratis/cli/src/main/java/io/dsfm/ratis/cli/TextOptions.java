@@ -147,8 +147,7 @@ final class TextOptions {
                             .distinct()
                             .sorted()
                             .collect(Collectors.joining(", "));
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "application '" + name + "' is not on the class path; accepted: --hex for raw bytes; or " + accepted
                             + " (DSFM_CLASSPATH adds jars)");
         }
@@ -157,16 +156,14 @@ final class TextOptions {
 
     /** Loads the providers on the class path. All variants of one version are assumed to share a format. */
     private static List<StateMachineProvider> providers() throws CommandException {
-        List<StateMachineProvider> providers = new ArrayList<>();
         try {
-            providers.addAll(Variants.all());
+            return new ArrayList<>(Variants.all());
         } catch (ServiceConfigurationError | LinkageError e) {
             throw new CommandException(
                     ExitCode.USAGE,
                     "a state machine provider cannot be loaded: " + (e instanceof LinkageError ? e : e.getMessage()),
                     e);
         }
-        return providers;
     }
 
     private static List<StateMachineProvider> inJars(NodeConfig config) throws CommandException {

@@ -14,37 +14,34 @@ final class TextTable {
     private static final String GAP = "  ";
 
     private final List<String[]> rows = new ArrayList<>();
-    private final boolean[] right;
+    private final String[] headings;
 
     /** Creates a table. A heading that starts with {@code >} makes its column right-aligned. */
     TextTable(String... headings) {
-        right = new boolean[headings.length];
-        String[] names = new String[headings.length];
-        for (int i = 0; i < headings.length; i++) {
-            right[i] = headings[i].startsWith(">");
-            names[i] = right[i] ? headings[i].substring(1) : headings[i];
-        }
-        rows.add(names);
+        this.headings = headings;
+        add(Arrays.stream(headings)
+                .map(heading -> heading.replaceFirst("^>", ""))
+                .toArray());
     }
 
     void add(Object... cells) {
-        if (cells.length != right.length) {
+        if (cells.length != headings.length) {
             throw new IllegalArgumentException(
-                    "wrong number of cells: cells=" + cells.length + ", columns=" + right.length);
+                    "wrong number of cells: cells=" + cells.length + ", columns=" + headings.length);
         }
         rows.add(Arrays.stream(cells).map(String::valueOf).toArray(String[]::new));
     }
 
     /** Adds a row whose remaining columns hold {@code filler}. */
     void addPadded(String filler, Object... cells) {
-        Object[] row = Arrays.copyOf(cells, right.length);
+        Object[] row = Arrays.copyOf(cells, headings.length);
         Arrays.fill(row, cells.length, row.length, filler);
         add(row);
     }
 
     /** Returns the heading and the rows, without trailing spaces. */
     List<String> lines() {
-        int[] widths = new int[right.length];
+        int[] widths = new int[headings.length];
         for (String[] row : rows) {
             for (int i = 0; i < row.length; i++) {
                 widths[i] = Math.max(widths[i], row[i].length());
@@ -55,7 +52,8 @@ final class TextTable {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < row.length; i++) {
                 String padding = " ".repeat(widths[i] - row[i].length());
-                line.append(i == 0 ? "" : GAP).append(right[i] ? padding + row[i] : row[i] + padding);
+                line.append(i == 0 ? "" : GAP)
+                        .append(headings[i].startsWith(">") ? padding + row[i] : row[i] + padding);
             }
             lines.add(line.toString().stripTrailing());
         }

@@ -22,12 +22,11 @@ final class TransferCommand extends GroupCommand {
             return ExitCode.OK.code();
         }
         while (true) {
-            NodeAnswer<Boolean> answer = NodeRequests.ask(
-                    leader, group, client -> client.transfer(node).thenApply(done -> true));
-            if (answer.value() == null) {
+            NodeAnswer<Void> answer = NodeRequests.ask(leader, group, client -> client.transfer(node));
+            if (!answer.isOk()) {
                 states = NodeRequests.glanceAtAll(group);
             }
-            if (answer.value() != null || isLeading(target, states)) {
+            if (answer.isOk() || isLeading(target, states)) {
                 print(node + " is now the leader, replacing " + leader.node());
                 return ExitCode.OK.code();
             }

@@ -47,7 +47,7 @@ final class VerifyCommand extends DsfmCommand {
         } catch (NoSuchFileException e) {
             throw new CommandException(ExitCode.USAGE, "no such file: " + e.getFile(), e);
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "the data cannot be read: path=" + path + ", " + e, e);
+            throw CommandException.failed("the data cannot be read: path=" + path + ", " + e, e);
         }
     }
 }

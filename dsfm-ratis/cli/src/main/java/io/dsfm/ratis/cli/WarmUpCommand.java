@@ -36,12 +36,10 @@ final class WarmUpCommand extends DsfmCommand {
     public Integer call() throws Exception {
         StateMachineCatalog.load();
         Class.forName(HostMain.class.getName()); // host processes use the archive too
-        Path file = configFile;
-        NodeConfig config = overrides.readIfGiven(file);
-        boolean isTrained = NodePreparation.train(
-                config,
-                config == null ? null : NodeTls.load(config, String.valueOf(file)),
-                Duration.ofMillis(loadMillis));
+        NodeConfig config = overrides.readIfGiven(configFile);
+        NodeTls tls = config == null ? null : NodeTls.load(config, String.valueOf(configFile));
+        boolean isTrained =
+                NodePreparation.train(tls == null ? null : tls.amongItself(config), Duration.ofMillis(loadMillis));
         return (isTrained ? ExitCode.OK : ExitCode.FAILED).code();
     }
 }

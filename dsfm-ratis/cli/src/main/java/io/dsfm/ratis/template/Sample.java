@@ -1,7 +1,5 @@
 package io.dsfm.ratis.template;
 
-import java.util.List;
-
 /** A sample state machine that a new project can start from. */
 public enum Sample {
     /** A counter: the smallest useful state machine. */
@@ -14,10 +12,11 @@ public enum Sample {
     private final String folder;
     private final String packageName;
     /** The variant names, separated by commas. */
-    private final String variants;
+    final String variants;
 
-    private final String input;
-    private final String query;
+    // The examples in the README.
+    final String input;
+    final String query;
 
     Sample(String folder, String packageName, String variants, String input, String query) {
         this.folder = folder;
@@ -37,21 +36,7 @@ public enum Sample {
         return this == LEDGER;
     }
 
-    String packageName() {
+    public String packageName() {
         return packageName;
-    }
-
-    List<String> variants() {
-        return List.of(variants.split(",", -1));
-    }
-
-    /** An example input. */
-    String input() {
-        return input;
-    }
-
-    /** An example query. */
-    String query() {
-        return query;
     }
 }

@@ -33,11 +33,6 @@ public record SampleFolder(Sample sample, String application, String packageName
     /** The common files of which a service has its own version. */
     private static final List<String> OF_SERVICE = List.of("pom.xml", "README.md");
 
-    /** Returns the sample's own Java package, which is the default for a new project. */
-    public static String packageNameOf(Sample sample) {
-        return sample.packageName();
-    }
-
     /**
      * Writes the project, including a Maven repository with the DSFM artifacts that it needs.
      *
@@ -72,7 +67,7 @@ public record SampleFolder(Sample sample, String application, String packageName
             String folder = sample.isService() && OF_SERVICE.contains(name) ? sample.folder() : "common";
             files.put(path, fill(OwnArtifacts.text(folder + "/" + name), versions));
         }
-        List<String> variants = sample.variants();
+        List<String> variants = List.of(sample.variants.split(",", -1));
         String node = fill(OwnArtifacts.text("common/node.yaml"), versions);
         files.put("n1.yaml", node(node, 1, String.join(", ", variants)));
         files.put("n2.yaml", node(node, 2, variants.get(variants.size() - 1)));
@@ -111,9 +106,9 @@ public record SampleFolder(Sample sample, String application, String packageName
                 .replace("@differing-keys@", sample.isService() ? "`node`, `api`" : "`node`, `variants`")
                 .replace("@home@", home)
                 .replace("@quoted-home@", quoted(home))
-                .replace("@input@", sample.input())
-                .replace("@query@", sample.query())
-                .replace("@compare@", String.join(",", sample.variants()));
+                .replace("@input@", sample.input)
+                .replace("@query@", sample.query)
+                .replace("@compare@", sample.variants);
         for (String name : versions.stringPropertyNames()) {
             filled = filled.replace("@" + name + "@", versions.getProperty(name));
         }

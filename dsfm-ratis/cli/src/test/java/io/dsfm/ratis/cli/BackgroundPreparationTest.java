@@ -18,26 +18,19 @@ final class BackgroundPreparationTest {
     private final BackgroundPreparation preparation = new BackgroundPreparation(Duration.ZERO);
     private final FakeNode node = new FakeNode();
 
-    private static final class FakeNode implements BackgroundPreparation.Node {
+    private static final class FakeNode {
         private final Semaphore polls = new Semaphore(0);
         private volatile boolean leads;
         private volatile boolean isCaughtUp;
         private volatile boolean isIdle;
 
-        @Override
-        public boolean leads() {
+        private boolean leads() {
             polls.release();
             return leads;
         }
 
-        @Override
-        public boolean isCaughtUp() {
-            return isCaughtUp;
-        }
-
-        @Override
-        public boolean isIdle() {
-            return isIdle;
+        BackgroundPreparation.Node view() {
+            return new BackgroundPreparation.Node(this::leads, () -> isCaughtUp, () -> isIdle);
         }
     }
 
@@ -48,7 +41,7 @@ final class BackgroundPreparationTest {
 
     @Test
     void warmsUpOnceTheNodeHasCaughtUpAndThenCreatesTheArchive() throws Exception {
-        preparation.start(node, () -> steps.add("warm-up"), () -> steps.add("archive"));
+        preparation.start(node.view(), () -> steps.add("warm-up"), () -> steps.add("archive"));
         node.polls.acquire(3);
         assertThat(steps).isEmpty();
 
@@ -63,7 +56,7 @@ final class BackgroundPreparationTest {
         BackgroundPreparation.warmUp(() -> steps.add("warm-up"), () -> false, "never");
         assertThat(steps.poll()).isEqualTo("warm-up");
 
-        preparation.start(node, null, () -> steps.add("archive"));
+        preparation.start(node.view(), null, () -> steps.add("archive"));
 
         assertThat(steps.take()).isEqualTo("archive");
     }
@@ -72,7 +65,7 @@ final class BackgroundPreparationTest {
     void aNodeThatHasJustStartedDelaysTheWarmUpEvenIfItHasCaughtUp() throws Exception {
         node.isCaughtUp = true;
         try (BackgroundPreparation delayed = new BackgroundPreparation(Duration.ofDays(1))) {
-            delayed.start(node, this::endless, () -> steps.add("archive"));
+            delayed.start(node.view(), this::endless, () -> steps.add("archive"));
             node.polls.acquire(3);
 
             node.leads = true;
@@ -86,7 +79,7 @@ final class BackgroundPreparationTest {
         node.leads = true;
         node.isCaughtUp = true;
 
-        preparation.start(node, () -> steps.add("warm-up"), () -> steps.add("archive"));
+        preparation.start(node.view(), () -> steps.add("warm-up"), () -> steps.add("archive"));
 
         assertThat(steps.take()).isEqualTo("archive");
     }
@@ -94,7 +87,7 @@ final class BackgroundPreparationTest {
     @Test
     void winningAnElectionEndsTheWarmUp() throws Exception {
         node.isIdle = true;
-        preparation.start(node, this::endless, () -> steps.add("archive"));
+        preparation.start(node.view(), this::endless, () -> steps.add("archive"));
         assertThat(steps.take()).isEqualTo("begun");
 
         node.leads = true;
@@ -106,7 +99,7 @@ final class BackgroundPreparationTest {
     @Test
     void closingEndsTheWarmUpAndCreatesNoArchive() throws Exception {
         node.isCaughtUp = true;
-        preparation.start(node, this::endless, () -> steps.add("archive"));
+        preparation.start(node.view(), this::endless, () -> steps.add("archive"));
         assertThat(steps.take()).isEqualTo("begun");
 
         preparation.close();
@@ -120,7 +113,7 @@ final class BackgroundPreparationTest {
         node.isCaughtUp = true;
 
         preparation.start(
-                node,
+                node.view(),
                 () -> {
                     throw new OutOfMemoryError("injected");
                 },

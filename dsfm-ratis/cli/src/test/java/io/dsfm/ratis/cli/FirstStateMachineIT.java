@@ -105,7 +105,7 @@ final class FirstStateMachineIT {
     @EnumSource(names = "LEDGER", mode = EnumSource.Mode.EXCLUDE) // the tutorial builds the ledger with Maven
     @Timeout(300)
     void sampleCompilesWithoutWarningAndPassesItsOwnTests(Sample sample) throws Exception {
-        new SampleFolder(sample, "app", SampleFolder.packageNameOf(sample), "").write(directory);
+        new SampleFolder(sample, "app", sample.packageName(), "").write(directory);
         Path classes = directory.resolve("target/classes");
 
         JavaFolder.compile(directory.resolve("src"), classes);
@@ -183,7 +183,7 @@ final class FirstStateMachineIT {
 
     private static Map<String, String> files(Sample sample) {
         try {
-            return new SampleFolder(sample, sample.folder(), SampleFolder.packageNameOf(sample), "").files();
+            return new SampleFolder(sample, sample.folder(), sample.packageName(), "").files();
         } catch (IOException e) {
             throw new AssertionError(e);
         }

@@ -37,7 +37,7 @@ final class PageExamples {
      * @return where the classes are, with what names the counter's variants
      */
     static Path compile(Path directory, UnaryOperator<String> change) throws IOException {
-        new SampleFolder(Sample.COUNTER, "counter", SampleFolder.packageNameOf(Sample.COUNTER), "").write(directory);
+        new SampleFolder(Sample.COUNTER, "counter", Sample.COUNTER.packageName(), "").write(directory);
         Path sources = directory.resolve("src");
         for (var example : examples().entrySet()) {
             Files.writeString(sources.resolve(example.getKey()), change.apply(example.getValue()));

@@ -87,7 +87,7 @@ final class ProcessProtocolPageTest {
     }
 
     private StateMachineProvider counter() throws IOException {
-        new SampleFolder(Sample.COUNTER, "counter", SampleFolder.packageNameOf(Sample.COUNTER), "").write(directory);
+        new SampleFolder(Sample.COUNTER, "counter", Sample.COUNTER.packageName(), "").write(directory);
         Path classes = directory.resolve("target/classes");
         JavaFolder.compile(directory.resolve("src/main"), classes);
         URL[] urls = {

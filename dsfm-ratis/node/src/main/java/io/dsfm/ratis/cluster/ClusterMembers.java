@@ -30,19 +30,17 @@ record ClusterMembers(LocalCluster cluster) {
                 .setClientAddress(node.clientAddress().toString())
                 .setObserver(node.config().self().role() == Role.OBSERVER)
                 .build();
-        change(request, leader -> member(leader, node.id()).isPresent());
+        change(request, Optional::isPresent);
     }
 
     void promote(String node) {
         change(
                 request(MemberAction.PROMOTE_MEMBER, node).build(),
-                leader -> member(leader, node).filter(MemberStatus::getVotes).isPresent());
+                member -> member.filter(MemberStatus::getVotes).isPresent());
     }
 
     void remove(String node) {
-        change(
-                request(MemberAction.REMOVE_MEMBER, node).build(),
-                leader -> member(leader, node).isEmpty());
+        change(request(MemberAction.REMOVE_MEMBER, node).build(), Optional::isEmpty);
     }
 
     /** Transfers leadership to the node. */
@@ -50,16 +48,13 @@ record ClusterMembers(LocalCluster cluster) {
         attempt("lead: node=" + node, leader -> leader.getNode().equals(node), client -> client.transfer(node));
     }
 
-    private void change(MemberRequest request, Predicate<Status> isDone) {
+    private void change(MemberRequest request, Predicate<Optional<MemberStatus>> isDone) {
         attempt(
                 request.getAction() + ": node=" + request.getNode(),
-                leader -> !leader.getVotersChanging() && isDone.test(leader),
-                client -> {
-                    if (client.welcome().getNode().equals(request.getNode())) {
-                        return transferAway(client, request.getNode());
-                    }
-                    return client.changeMember(request);
-                });
+                leader -> !leader.getVotersChanging() && isDone.test(member(leader, request.getNode())),
+                client -> client.welcome().getNode().equals(request.getNode())
+                        ? transferAway(client, request.getNode())
+                        : client.changeMember(request));
     }
 
     /** Moves leadership to another live voter, because the leader cannot remove itself. */

@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * A group of nodes on the loopback interface, each in a separate JVM with this process's class path. The nodes are
@@ -94,7 +95,7 @@ public final class LocalCluster implements AutoCloseable {
                 if (attempt == START_ATTEMPTS || !cluster.portTaken()) {
                     throw e;
                 }
-                cluster.deleteDirectories();
+                cluster.nodes.forEach(node -> delete(node.configFile().getParent()));
             }
         }
     }
@@ -126,11 +127,9 @@ public final class LocalCluster implements AutoCloseable {
             throw new IllegalArgumentException("node already exists: node=" + id);
         }
         moveAside(options.directory().resolve(id));
-        List<Integer> ports = FreePorts.find(PORTS);
         List<Member> members =
                 new ArrayList<>(nodes.stream().map(node -> node.config().self()).toList());
-        Member fresh = member(id, ports);
-        members.add(new Member(id, fresh.raftAddress(), fresh.clientAddress(), fresh.httpAddress(), role));
+        members.add(member(id, role, FreePorts.find(PORTS)));
         NodeProcess node = prepare(members, members.size() - 1, variants, true);
         nodes.add(node);
         node.start(WarmUpMode.BACKGROUND);
@@ -325,21 +324,20 @@ public final class LocalCluster implements AutoCloseable {
         List<Integer> ports = FreePorts.find(PORTS * count);
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            members.add(member("n" + (i + 1), ports.subList(PORTS * i, PORTS * (i + 1))));
+            members.add(member("n" + (i + 1), Role.VOTER, ports.subList(PORTS * i, PORTS * (i + 1))));
         }
-        List<NodeProcess> made = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            made.add(prepare(members, i, options.variants().get(i), false));
-        }
-        return made;
+        return IntStream.range(0, count)
+                .mapToObj(i -> prepare(members, i, options.variants().get(i), false))
+                .toList();
     }
 
-    private Member member(String id, List<Integer> ports) {
+    private Member member(String id, Role role, List<Integer> ports) {
         return new Member(
                 id,
                 new HostPort("127.0.0.1", ports.get(0)),
                 new HostPort("127.0.0.1", ports.get(1)),
-                options.isWatched() ? new HostPort("127.0.0.1", ports.get(2)) : null);
+                options.isWatched() ? new HostPort("127.0.0.1", ports.get(2)) : null,
+                role);
     }
 
     private NodeProcess prepare(List<Member> members, int number, List<String> variants, boolean isJoining) {
@@ -381,11 +379,6 @@ public final class LocalCluster implements AutoCloseable {
     /** Whether a node failed to bind one of its ports. */
     private boolean portTaken() {
         return nodes.stream().anyMatch(node -> LogTail.contains(node.logFile(), "Address already in use"));
-    }
-
-    /** Cleans up after a start that failed on a port conflict. */
-    private void deleteDirectories() {
-        nodes.forEach(node -> delete(node.configFile().getParent()));
     }
 
     static void delete(Path directory) {

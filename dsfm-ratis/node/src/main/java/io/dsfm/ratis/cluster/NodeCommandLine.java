@@ -80,7 +80,11 @@ public final class NodeCommandLine {
             arguments.add("--join");
         }
         boolean isCold = Boolean.getBoolean(NO_WARM_UP) || Boolean.getBoolean(NO_REHEARSAL);
-        arguments.addAll((isCold ? WarmUpMode.NEVER : warmUp).arguments());
+        if (isCold || warmUp == WarmUpMode.NEVER) {
+            arguments.add("--no-warm-up");
+        } else if (warmUp == WarmUpMode.FIRST) {
+            arguments.add("--warm-up-first");
+        }
         return of(TetheredNode.class, heapMegabytes, flags, arguments);
     }
 
@@ -137,9 +141,7 @@ public final class NodeCommandLine {
         command.add("-Xmx" + heapMegabytes + "m");
         command.addAll(CRASH_ON_OOM);
         command.addAll(flags); // last, so that they take precedence
-        command.add("-cp");
-        command.add(classPath);
-        command.add(program.getName());
+        command.addAll(List.of("-cp", classPath, program.getName()));
         command.addAll(arguments);
         return command;
     }

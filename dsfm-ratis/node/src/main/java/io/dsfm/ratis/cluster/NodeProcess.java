@@ -133,7 +133,10 @@ public final class NodeProcess {
 
     /** Writes the current members to the configuration, which the node needs to rejoin after losing its disk. */
     void onMembers(List<Member> members) {
-        NodeConfig next = config.withMembers(members);
+        configure(config.withMembers(members));
+    }
+
+    private void configure(NodeConfig next) {
         Path aside = configFile.resolveSibling("node.yaml.new");
         try {
             NodeConfigWriter.write(next, aside);
@@ -189,13 +192,7 @@ public final class NodeProcess {
      */
     public void restart(Duration timeout, UnaryOperator<NodeConfig> change) {
         terminate(timeout);
-        NodeConfig changed = change.apply(config);
-        try {
-            NodeConfigWriter.write(changed, configFile);
-        } catch (IOException e) {
-            throw new ClusterException("cannot write node configuration: file=" + configFile, e);
-        }
-        config = changed;
+        configure(change.apply(config));
         restart();
     }
 

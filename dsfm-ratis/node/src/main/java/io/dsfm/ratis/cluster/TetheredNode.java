@@ -25,18 +25,13 @@ final class TetheredNode {
     public static void main(String[] arguments) throws ReflectiveOperationException {
         InputStream tether = System.in;
         Daemons.start("tether", () -> awaitEnd(tether));
-        program().getMethod("main", String[].class).invoke(null, (Object) arguments);
-    }
-
-    private static Class<?> program() {
         try {
-            return Class.forName(PROGRAM);
+            Class.forName(PROGRAM).getMethod("main", String[].class).invoke(null, (Object) arguments);
         } catch (ClassNotFoundException e) {
             System.err.println(
                     "dsfm: a local cluster needs the command line to run its nodes, but it is not on the class path: add"
                             + " the artifact io.dsfm:dsfm-cli");
             System.exit(EXIT_USAGE);
-            throw new IllegalStateException(e);
         }
     }
 

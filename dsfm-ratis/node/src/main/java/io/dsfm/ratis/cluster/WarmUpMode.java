@@ -1,25 +1,11 @@
 package io.dsfm.ratis.cluster;
 
-import java.util.List;
-
 /** When a node of a {@link LocalCluster} warms up its JVM. {@link NodeCommandLine#NO_WARM_UP} overrides it. */
 public enum WarmUpMode {
     /** Before the node starts, so that the warm-up does not compete with requests for this machine's cores. */
-    FIRST("--warm-up-first"),
+    FIRST,
     /** Once the node has caught up, unless it leads. This is the default. */
     BACKGROUND,
     /** Not at all, which slows down the node's first failover. */
-    NEVER("--no-warm-up");
-
-    @SuppressWarnings("ImmutableEnumChecker") // List.of
-    private final List<String> arguments;
-
-    WarmUpMode(String... arguments) {
-        this.arguments = List.of(arguments);
-    }
-
-    /** The options of {@code dsfm node} that select this mode. */
-    List<String> arguments() {
-        return arguments;
-    }
+    NEVER
 }

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.http;
 
+import java.util.function.Consumer;
+
 /**
  * Broadcasts server-sent events to its subscribers.
  *
@@ -7,7 +9,11 @@ package io.dsfm.ratis.http;
  */
 public interface EventFeed {
 
-    void subscribe(EventSink sink);
+    /**
+     * Any thread may pass the sink an event, including its final blank line, and must not modify it afterwards. The sink
+     * drops the event if the subscriber is not keeping up.
+     */
+    void subscribe(Consumer<byte[]> sink);
 
-    void unsubscribe(EventSink sink);
+    void unsubscribe(Consumer<byte[]> sink);
 }

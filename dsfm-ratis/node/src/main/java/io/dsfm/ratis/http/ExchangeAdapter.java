@@ -33,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -298,10 +299,10 @@ final class ExchangeAdapter extends ChannelInboundHandlerAdapter {
     }
 
     /** This connection's subscription to a feed. */
-    private record Listener(ChannelHandlerContext context, EventFeed feed) implements EventSink {
+    private record Listener(ChannelHandlerContext context, EventFeed feed) implements Consumer<byte[]> {
 
         @Override
-        public void send(byte[] event) {
+        public void accept(byte[] event) {
             if (context.channel().isWritable()) {
                 context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(event)));
             }

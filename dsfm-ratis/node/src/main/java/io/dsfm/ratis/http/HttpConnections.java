@@ -3,7 +3,6 @@ package io.dsfm.ratis.http;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -28,12 +27,11 @@ final class HttpConnections {
     /** Adds a connection as idle, or returns false if all slots are busy. */
     boolean tryAdd(Channel channel) {
         if (idle.size() + busy.size() >= MAX) {
-            Iterator<Channel> longest = idle.iterator();
-            if (!longest.hasNext()) {
+            if (idle.isEmpty()) {
                 return false;
             }
-            Channel oldest = longest.next();
-            longest.remove();
+            Channel oldest = idle.iterator().next();
+            idle.remove(oldest);
             oldest.close();
         }
         idle.add(channel);

@@ -15,8 +15,6 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.handler.timeout.WriteTimeoutHandler;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.CharBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -91,10 +89,7 @@ public final class HttpPort implements AutoCloseable {
 
     private static ByteBuf needsTls(ChannelHandlerContext context) {
         String text = "this port requires TLS: use https://\n";
-        return ByteBufUtil.encodeString(
-                context.alloc(),
-                CharBuffer.wrap("HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n"
-                        + "Content-Length: " + text.length() + "\r\n\r\n" + text),
-                StandardCharsets.US_ASCII);
+        String head = "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\nContent-Length: ";
+        return ByteBufUtil.writeAscii(context.alloc(), head + text.length() + "\r\n\r\n" + text);
     }
 }

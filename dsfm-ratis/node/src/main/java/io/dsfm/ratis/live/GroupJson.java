@@ -143,10 +143,7 @@ final class GroupJson {
     }
 
     private static void writeNumbers(JsonGenerator json, String name, List<Long> values) throws IOException {
-        json.writeArrayFieldStart(name);
-        for (long value : values) {
-            json.writeNumber(value);
-        }
-        json.writeEndArray();
+        json.writeFieldName(name);
+        json.writeArray(values.stream().mapToLong(Long::longValue).toArray(), 0, values.size());
     }
 }

@@ -2,7 +2,6 @@ package io.dsfm.ratis.live;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.http.EventFeed;
-import io.dsfm.ratis.http.EventSink;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.tls.ClientTls;
@@ -18,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,7 +46,7 @@ final class GroupPoller implements EventFeed {
     private final @Nullable ClientTls tls;
     private final Supplier<CompletableFuture<Status>> own;
     private final @Nullable Supplier<List<ResultLine>> results;
-    private final Set<EventSink> sinks = new CopyOnWriteArraySet<>();
+    private final Set<Consumer<byte[]>> sinks = new CopyOnWriteArraySet<>();
     private final RateLimitedWarning warnings = new RateLimitedWarning();
     private @Nullable Polling polling;
 
@@ -63,7 +63,7 @@ final class GroupPoller implements EventFeed {
     }
 
     @Override
-    public void subscribe(EventSink sink) {
+    public void subscribe(Consumer<byte[]> sink) {
         sinks.add(sink);
         if (polling == null) {
             polling = new Polling();
@@ -71,7 +71,7 @@ final class GroupPoller implements EventFeed {
     }
 
     @Override
-    public void unsubscribe(EventSink sink) {
+    public void unsubscribe(Consumer<byte[]> sink) {
         sinks.remove(sink);
         if (sinks.isEmpty() && polling != null) {
             polling.end();
@@ -154,7 +154,7 @@ final class GroupPoller implements EventFeed {
                     nodes.values().stream().map(Watched::node).toList();
             Status self = own.get().join();
             byte[] event = GroupJson.event(now, pollers, self, results == null ? null : results.get());
-            sinks.forEach(sink -> sink.send(event));
+            sinks.forEach(sink -> sink.accept(event));
         }
 
         void end() {

@@ -8,6 +8,7 @@ import io.dsfm.ratis.http.HttpReply;
 import io.dsfm.ratis.http.HttpSite;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.tls.ClientTls;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -117,7 +118,7 @@ public final class LivePage {
     }
 
     private static String uplotVersion() {
-        try (InputStream in = open(UPLOT_PROPERTIES)) {
+        try (InputStream in = new ByteArrayInputStream(resource(UPLOT_PROPERTIES))) {
             Properties properties = new Properties();
             properties.load(in);
             return properties.getProperty("version");
@@ -127,18 +128,13 @@ public final class LivePage {
     }
 
     private static byte[] resource(String name) {
-        try (InputStream in = open(name)) {
+        try (InputStream in = LivePage.class.getResourceAsStream(name)) {
+            if (in == null) {
+                throw new IOException("not on the class path");
+            }
             return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read resource: name=" + name, e);
         }
-    }
-
-    private static InputStream open(String name) throws IOException {
-        InputStream in = LivePage.class.getResourceAsStream(name);
-        if (in == null) {
-            throw new IOException("not on the class path");
-        }
-        return in;
     }
 }

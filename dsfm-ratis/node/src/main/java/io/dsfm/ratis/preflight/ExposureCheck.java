@@ -48,15 +48,15 @@ public final class ExposureCheck {
         }
         for (HostPort address : bound) {
             InetAddress own = resolver.apply(address.host());
-            if (own == null || !own.isLoopbackAddress()) {
+            if (!isLoopback(own)) {
                 continue;
             }
             boolean isDebianAlias =
                     own.getHostAddress().equals(DEBIAN_ALIAS) && !address.host().equals(DEBIAN_ALIAS);
             if (isDebianAlias
                     || config.members().stream()
-                            .map(member -> resolver.apply(member.raftAddress().host()))
-                            .anyMatch(other -> other == null || !other.isLoopbackAddress())) {
+                            .anyMatch(member -> !isLoopback(
+                                    resolver.apply(member.raftAddress().host())))) {
                 return "other machines cannot connect, because " + address + " is the loopback address "
                         + own.getHostAddress()
                         + " on this machine; set 'listen: 0.0.0.0', or correct the address or /etc/hosts";
@@ -97,11 +97,10 @@ public final class ExposureCheck {
      */
     public static boolean mayShowResults(NodeConfig config) {
         HostPort http = config.listening().httpAddress();
-        NodeConfig.Tls tls = config.tls();
         return http != null
                 && config.network().tokens() == null
                 && nonLoopback(http).isEmpty()
-                && (tls == null || tls.permissions().isEmpty());
+                && !hasPermissions(config);
     }
 
     /** Whether every caller, and every peer, must prove who it is, and has only the rights that it was granted. */
@@ -131,12 +130,11 @@ public final class ExposureCheck {
     private static List<HostPort> nonLoopback(@Nullable HostPort... addresses) {
         return Stream.of(addresses)
                 .filter(Objects::nonNull)
-                .filter(address -> !isLoopback(new InetSocketAddress(address.host(), address.port())))
+                .filter(address -> !isLoopback(resolve(address.host())))
                 .toList();
     }
 
-    private static boolean isLoopback(InetSocketAddress address) {
-        return !address.isUnresolved()
-                && Objects.requireNonNull(address.getAddress()).isLoopbackAddress();
+    private static boolean isLoopback(@Nullable InetAddress address) {
+        return address != null && address.isLoopbackAddress();
     }
 }

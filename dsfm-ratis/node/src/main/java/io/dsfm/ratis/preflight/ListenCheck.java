@@ -1,6 +1,5 @@
 package io.dsfm.ratis.preflight;
 
-import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.HostPort;
@@ -13,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks before startup that a node can bind its addresses. The servers that bind them later report failures less
@@ -22,9 +22,12 @@ import java.util.List;
  */
 public final class ListenCheck {
 
-    private static final String API = "api";
+    private final NodeConfig config;
+    private final List<Problem> problems = new ArrayList<>();
 
-    private ListenCheck() {}
+    private ListenCheck(NodeConfig config) {
+        this.config = config;
+    }
 
     /**
      * Checks the node's own addresses.
@@ -33,7 +36,7 @@ public final class ListenCheck {
      *     data directory, that is reported too, as the likely cause
      */
     public static void check(NodeConfig config) throws ConfigException {
-        List<Problem> problems = new ArrayList<>();
+        ListenCheck check = new ListenCheck(config);
         NodeConfig.Member listening = config.listening();
         Network network = config.network();
         // All ports stay bound until the end, which also finds two listen addresses that overlap.
@@ -41,41 +44,32 @@ public final class ListenCheck {
                 ServerSocket client = new ServerSocket();
                 ServerSocket http = new ServerSocket();
                 ServerSocket api = new ServerSocket()) {
-            bind(config, raft, "raft", network.raft() != null, listening.raftAddress(), problems);
-            bind(config, client, "client", network.client() != null, listening.clientAddress(), problems);
-            HostPort httpAddress = listening.httpAddress();
-            if (httpAddress != null) {
-                bind(config, http, "http", network.http() != null, httpAddress, problems);
-            }
-            Api settings = config.api();
-            if (settings != null) {
-                bind(config, api, API, true, settings.address(), problems);
-            }
+            check.bind(raft, check.key("raft", network.raft()), listening.raftAddress());
+            check.bind(client, check.key("client", network.client()), listening.clientAddress());
+            check.bind(http, check.key("http", network.http()), listening.httpAddress());
+            check.bind(
+                    api,
+                    "api.address",
+                    config.api() == null ? null : config.api().address());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a socket", e);
         }
-        if (!problems.isEmpty()) {
-            DataDirectory.findOtherProcess(config).ifPresent(problems::add);
-            throw new ConfigException(problems);
+        if (!check.problems.isEmpty()) {
+            DataDirectory.findOtherProcess(config).ifPresent(check.problems::add);
+            throw new ConfigException(check.problems);
         }
     }
 
-    private static String key(NodeConfig config, String port, boolean isSeparate) {
-        if (port.equals(API)) {
-            return "api.address";
-        }
-        return isSeparate
+    private String key(String port, @Nullable HostPort listenAddress) {
+        return listenAddress != null
                 ? "listen." + port
                 : "members[" + config.members().indexOf(config.self()) + "]." + port + "-address";
     }
 
-    private static void bind(
-            NodeConfig config,
-            ServerSocket socket,
-            String port,
-            boolean isSeparate,
-            HostPort address,
-            List<Problem> problems) {
+    private void bind(ServerSocket socket, String key, @Nullable HostPort address) {
+        if (address == null) {
+            return;
+        }
         InetSocketAddress resolved = new InetSocketAddress(address.host(), address.port());
         try {
             if (resolved.isUnresolved()) {
@@ -84,10 +78,11 @@ public final class ListenCheck {
             socket.setReuseAddress(true); // connections from an earlier run may be in TIME_WAIT
             socket.bind(resolved);
         } catch (IOException e) {
-            boolean isForeign = !isSeparate && !String.valueOf(e.getMessage()).contains("in use");
+            boolean isForeign =
+                    key.startsWith("members") && !String.valueOf(e.getMessage()).contains("in use");
             problems.add(new Problem(
                     "node " + config.node() + " of group " + config.group(),
-                    key(config, port, isSeparate),
+                    key,
                     "cannot listen at " + address + " (" + e.getMessage() + ")",
                     "an address of this machine with a free port"
                             + (isForeign ? "; in a container or behind NAT, set 'listen: 0.0.0.0'" : "")));

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks at startup that the node has permission to read its files and to write those that it modifies. Otherwise
@@ -79,21 +78,19 @@ public final class PermissionCheck {
 
     private static ConfigException refused(NodeConfig config, Path path) {
         String user = System.getProperty("user.name");
-        String owner = owner(path);
         return new ConfigException(
                 new Problem(
                         "node " + config.node() + " of group " + config.group(),
                         "data-directory",
-                        "user " + user + " has no permission for " + path
-                                + (owner == null ? "" : ", which belongs to " + owner),
+                        "user " + user + " has no permission for " + path + ownerClause(path),
                         "files that the node's user can read and write; fix the owner or mode, the data itself need not change"));
     }
 
-    private static @Nullable String owner(Path path) {
+    private static String ownerClause(Path path) {
         try {
-            return Files.getOwner(path).getName();
+            return ", which belongs to " + Files.getOwner(path).getName();
         } catch (IOException | UnsupportedOperationException e) {
-            return null;
+            return "";
         }
     }
 }

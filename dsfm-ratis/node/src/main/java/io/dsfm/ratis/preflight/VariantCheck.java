@@ -29,9 +29,15 @@ public final class VariantCheck {
     /** Providers by application and variant. */
     private final SortedMap<String, SortedMap<String, StateMachineProvider>> known = new TreeMap<>();
 
+    private final String application;
+    private final String where;
     private final List<Problem> problems = new ArrayList<>();
 
-    private VariantCheck() {}
+    private VariantCheck(String application, String where, Iterable<StateMachineProvider> providers) {
+        this.application = application;
+        this.where = where;
+        providers.forEach(this::add);
+    }
 
     /**
      * The providers of a node's instances, in configuration order.
@@ -54,12 +60,6 @@ public final class VariantCheck {
         }
     }
 
-    /** Like {@link #choose}, but returns only the providers of the full instances. */
-    public static List<StateMachineProvider> check(
-            NodeConfig config, String where, Iterable<StateMachineProvider> providers) throws ConfigException {
-        return choose(config, where, providers).full();
-    }
-
     /**
      * Finds the providers of a node's instances.
      *
@@ -70,30 +70,28 @@ public final class VariantCheck {
      */
     public static Chosen choose(NodeConfig config, String where, Iterable<StateMachineProvider> providers)
             throws ConfigException {
-        VariantCheck check = new VariantCheck();
-        providers.forEach(check::add);
-        config.instances().forEach(instance -> check.addExternal(config.application(), instance));
-        List<StateMachineProvider> all = check.choose(config.application(), config.instances(), where);
+        VariantCheck check = new VariantCheck(config.application(), where, providers);
+        config.instances().forEach(check::addExternal);
+        List<StateMachineProvider> all = check.choose(config.instances());
         check.throwIfAny();
         List<StateMachineProvider> full = new ArrayList<>();
         List<StateMachineProvider> shadows = new ArrayList<>();
         for (int i = 0; i < all.size(); i++) {
             (config.instances().get(i).isShadow() ? shadows : full).add(all.get(i));
         }
-        check.requireOneVersion(where, full);
-        check.requireOutputBytes(where, config.limits().outputBytes(), all);
+        check.requireOneVersion(full);
+        check.requireOutputBytes(config.limits().outputBytes(), all);
         check.throwIfAny();
         return new Chosen(List.copyOf(full), List.copyOf(shadows));
     }
 
-    private List<StateMachineProvider> choose(String application, List<InstanceProfile> instances, String where) {
+    private List<StateMachineProvider> choose(List<InstanceProfile> instances) {
         List<StateMachineProvider> chosen = new ArrayList<>();
         for (int i = 0; i < instances.size(); i++) {
             InstanceProfile instance = instances.get(i);
             Path jar = instance.jar();
-            StateMachineProvider provider = jar == null
-                    ? choose(application, instance.variant(), where, i)
-                    : open(application, instance.variant(), jar, where, i);
+            StateMachineProvider provider =
+                    jar == null ? choose(instance.variant(), i) : open(instance.variant(), jar, i);
             if (provider != null) {
                 chosen.add(provider);
             } else if (jar == null && !known.containsKey(application)) {
@@ -103,18 +101,16 @@ public final class VariantCheck {
         return List.copyOf(chosen);
     }
 
-    private @Nullable StateMachineProvider open(
-            String application, String variant, Path jar, String where, int ordinal) {
+    private @Nullable StateMachineProvider open(String variant, Path jar, int ordinal) {
         try {
             StateMachineProvider provider = VariantJar.open(jar, application, variant);
             requireVersion(jar.toString(), provider);
             return provider;
         } catch (IOException e) {
-            problems.add(new Problem(
-                    where,
+            report(
                     "variants[" + ordinal + "].jar",
                     String.valueOf(e.getMessage()),
-                    "a jar with variant '" + variant + "' of '" + application + "'"));
+                    "a jar with variant '" + variant + "' of '" + application + "'");
             return null;
         }
     }
@@ -132,24 +128,26 @@ public final class VariantCheck {
     public static List<StateMachineProvider> check(
             DataIdentity data, List<String> variants, String where, Iterable<StateMachineProvider> providers)
             throws ConfigException {
-        VariantCheck check = new VariantCheck();
-        providers.forEach(check::add);
+        VariantCheck check = new VariantCheck(data.application(), where, providers);
         SortedMap<String, StateMachineProvider> all = check.known.getOrDefault(data.application(), new TreeMap<>());
         List<String> names = variants.isEmpty() ? List.copyOf(all.keySet()) : variants;
-        List<StateMachineProvider> chosen = check.choose(
-                data.application(), names.stream().map(InstanceProfile::of).toList(), where);
+        List<StateMachineProvider> chosen =
+                check.choose(names.stream().map(InstanceProfile::of).toList());
         for (StateMachineProvider provider : chosen) {
             if (!executes(provider, data.specificationVersion())) {
-                check.problems.add(new Problem(
-                        where,
+                check.report(
                         "variants",
                         "'" + provider.variant() + "' implements version " + provider.specificationVersion()
                                 + " of the specification of '" + data.application() + "'",
-                        "version " + data.specificationVersion() + ", which wrote the data"));
+                        "version " + data.specificationVersion() + ", which wrote the data");
             }
         }
         check.throwIfAny();
         return chosen;
+    }
+
+    private void report(String key, String found, String accepted) {
+        problems.add(new Problem(where, key, found, accepted));
     }
 
     private void throwIfAny() throws ConfigException {
@@ -159,15 +157,15 @@ public final class VariantCheck {
     }
 
     private void add(StateMachineProvider provider) {
-        String where = Variants.classOf(provider).getName();
-        requireLabel(where, "application", provider.application());
-        requireLabel(where, "variant", provider.variant());
-        requireVersion(where, provider);
+        String source = Variants.classOf(provider).getName();
+        requireLabel(source, "application", provider.application());
+        requireLabel(source, "variant", provider.variant());
+        requireVersion(source, provider);
         StateMachineProvider earlier = known.computeIfAbsent(provider.application(), name -> new TreeMap<>())
                 .putIfAbsent(provider.variant(), provider);
         if (earlier != null) {
             problems.add(new Problem(
-                    where,
+                    source,
                     "variant",
                     "'" + provider.variant() + "' of '" + provider.application() + "' is also provided by "
                             + Variants.classOf(earlier).getName(),
@@ -175,13 +173,13 @@ public final class VariantCheck {
         }
     }
 
-    private void requireVersion(String where, StateMachineProvider provider) {
+    private void requireVersion(String source, StateMachineProvider provider) {
         if (provider.specificationVersion() < 1) {
             problems.add(new Problem(
-                    where, "specificationVersion", "found " + provider.specificationVersion(), "a number from 1"));
+                    source, "specificationVersion", "found " + provider.specificationVersion(), "a number from 1"));
         } else if (provider.minSpecificationVersion() < 1 || !executes(provider, provider.specificationVersion())) {
             problems.add(new Problem(
-                    where,
+                    source,
                     "minSpecificationVersion",
                     "found " + provider.minSpecificationVersion(),
                     "1 to " + provider.specificationVersion() + ", the specificationVersion"));
@@ -196,7 +194,7 @@ public final class VariantCheck {
      * A variant that runs as an external command need not be on the class path, but another variant of its application
      * must be.
      */
-    private void addExternal(String application, InstanceProfile instance) {
+    private void addExternal(InstanceProfile instance) {
         SortedMap<String, StateMachineProvider> variants = known.get(application);
         if (variants != null && instance.hasProgram()) {
             variants.putIfAbsent(
@@ -204,61 +202,57 @@ public final class VariantCheck {
         }
     }
 
-    private void requireLabel(String where, String key, String name) {
+    private void requireLabel(String source, String key, String name) {
         if (!NodeConfigReader.LABEL.matcher(name).matches()) {
-            problems.add(new Problem(where, key, "found '" + name + "'", NodeConfigReader.LABEL_RULE));
+            problems.add(new Problem(source, key, "found '" + name + "'", NodeConfigReader.LABEL_RULE));
         }
     }
 
     /** Records a problem and returns null if the variant is not on the class path. */
-    private @Nullable StateMachineProvider choose(String application, String variant, String where, int ordinal) {
+    private @Nullable StateMachineProvider choose(String variant, int ordinal) {
         SortedMap<String, StateMachineProvider> variants = known.get(application);
         if (variants == null) {
-            problems.add(new Problem(
-                    where,
+            report(
                     "application",
                     "found '" + application + "', which is not on the class path"
                             + NearestWord.hint(application, known.keySet()),
                     known.isEmpty()
                             ? "an application on the class path, but there is none (DSFM_CLASSPATH adds jars)"
-                            : String.join(", ", known.keySet())));
+                            : String.join(", ", known.keySet()));
             return null;
         }
         StateMachineProvider provider = variants.get(variant);
         if (provider == null) {
-            problems.add(new Problem(
-                    where,
+            report(
                     "variants[" + ordinal + "]",
                     "found '" + variant + "', which '" + application + "' does not have"
                             + NearestWord.hint(variant, variants.keySet()),
-                    String.join(", ", variants.keySet())));
+                    String.join(", ", variants.keySet()));
         }
         return provider;
     }
 
-    private void requireOutputBytes(String where, int limit, List<StateMachineProvider> chosen) {
+    private void requireOutputBytes(int limit, List<StateMachineProvider> chosen) {
         chosen.stream()
                 .max(Comparator.comparingInt(StateMachineProvider::requiredOutputBytes))
                 .filter(provider -> provider.requiredOutputBytes() > limit)
-                .ifPresent(provider -> problems.add(new Problem(
-                        where,
+                .ifPresent(provider -> report(
                         "limits.output-bytes",
                         "found " + SizeText.format(limit) + ", but version " + provider.specificationVersion() + " of '"
                                 + provider.application() + "' can produce larger outputs",
-                        "at least " + SizeText.format(provider.requiredOutputBytes()))));
+                        "at least " + SizeText.format(provider.requiredOutputBytes())));
     }
 
-    private void requireOneVersion(String where, List<StateMachineProvider> chosen) {
+    private void requireOneVersion(List<StateMachineProvider> chosen) {
         int version = chosen.isEmpty() ? 0 : chosen.get(0).specificationVersion();
         if (chosen.stream().anyMatch(provider -> provider.specificationVersion() != version)) {
             List<String> versions = chosen.stream()
                     .map(provider -> provider.variant() + "=" + provider.specificationVersion())
                     .toList();
-            problems.add(new Problem(
-                    where,
+            report(
                     "variants",
                     "they implement different versions of the specification: " + String.join(", ", versions),
-                    "variants of one version"));
+                    "variants of one version");
         }
     }
 }

@@ -58,7 +58,8 @@ final class Comparison {
                 longer.steps().stream().limit(at + 1L).map(Step::outcome).toList();
         boolean hasStep = longer.steps().size() > at;
         ReplayedInput input = hasStep ? ReplayedInput.of(batch, outcomes) : ReplayedInput.after(batch, outcomes);
-        long sequence = hasStep ? sequence(longer.steps().get(at)) : longer.sequence();
+        long sequence =
+                hasStep ? sequence(longer.steps().get(at)) : longer.replica().sequence();
         return new Difference.BetweenVariants(sequence, batch.index(), input, what, side(first, at), side(second, at));
     }
 

@@ -7,6 +7,7 @@ import io.dsfm.ratis.core.FallbackTally;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.replay.ReplayException.Kind;
 import io.dsfm.ratis.replay.VariantRun.Step;
 import io.dsfm.ratis.replay.stored.StoredData;
@@ -100,7 +101,8 @@ public final class Replay {
 
     private ReplayEnd replay() throws IOException, DamagedDataException, ReplayException {
         ReplayStart start = new StartFinder(data, runs, range, listener).start();
-        last = new DigestPoint(start.sequence(), start.index(), first().timestampNanos(), start.digest());
+        last = new DigestPoint(
+                start.sequence(), start.index(), first().replica().timestampNanos(), start.digest());
         agreedSequence = start.sequence();
         listener.onStart(start);
         if (!data.log().isEmpty() && start.sequence() < range.to()) {
@@ -199,7 +201,8 @@ public final class Replay {
     /** Reports the final digest, unless it has already been reported. */
     private void reportLast() {
         if (reportedSequence != last.sequence() && !(difference instanceof Difference.BetweenVariants)) {
-            last = first().now(last.index(), last.timestampNanos());
+            Replica replica = first().replica();
+            last = new DigestPoint(replica.sequence(), last.index(), last.timestampNanos(), replica.resultDigest());
             report(last);
         }
     }
@@ -218,12 +221,11 @@ public final class Replay {
             }
         }
         for (Input input : batch.inputs()) {
-            boolean isCompared = input instanceof Input.Checkpoint checkpoint
+            if (input instanceof Input.Checkpoint checkpoint
                     && checkpoint.sequence() > agreedSequence
-                    && checkpoint.sequence() <= first().sequence();
-            if (isCompared) {
+                    && checkpoint.sequence() <= first().replica().sequence()) {
                 checkpoints++;
-                agreedSequence = ((Input.Checkpoint) input).sequence();
+                agreedSequence = checkpoint.sequence();
             }
         }
     }

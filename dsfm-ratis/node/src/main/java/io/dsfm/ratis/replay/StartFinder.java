@@ -1,6 +1,7 @@
 package io.dsfm.ratis.replay;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.raft.storage.SnapshotName;
@@ -39,16 +40,15 @@ final class StartFinder {
     ReplayStart start() throws IOException, DamagedDataException, ReplayException {
         for (@Nullable SnapshotName snapshot : startingPoints()) {
             if (snapshot == null ? startAtBeginning() : restore(snapshot)) {
-                VariantRun run = runs.get(0);
-                DigestPoint restored = run.now(run.lastIndex(), run.timestampNanos());
-                return new ReplayStart(snapshot, restored.index(), restored.sequence(), restored.digest(), survey(run));
+                Replica first = runs.get(0).replica();
+                long index = first.lastIndex();
+                return new ReplayStart(snapshot, index, first.sequence(), first.resultDigest(), survey(index + 1));
             }
         }
         throw noStartingPoint();
     }
 
-    private LogSurvey survey(VariantRun run) throws IOException, DamagedDataException {
-        long next = run.lastIndex() + 1;
+    private LogSurvey survey(long next) throws IOException, DamagedDataException {
         StoredLog log = data.log();
         return log.isEmpty() ? new LogSurvey(next - 1, 0, "") : log.survey(Math.max(next, log.firstIndex()));
     }
@@ -104,7 +104,7 @@ final class StartFinder {
             } catch (NoSuchFileException e) {
                 return skip(snapshot, e);
             }
-            if (run.sequence() > range.startSequenceMax()) {
+            if (run.replica().sequence() > range.startSequenceMax()) {
                 return false;
             }
         }

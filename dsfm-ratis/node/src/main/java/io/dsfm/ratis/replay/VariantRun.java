@@ -150,20 +150,7 @@ final class VariantRun implements AutoCloseable {
         return failure;
     }
 
-    long sequence() {
-        return replica.sequence();
-    }
-
-    /** Returns the digest of the current state. */
-    DigestPoint now(long index, long timestampNanos) {
-        return new DigestPoint(replica.sequence(), index, timestampNanos, replica.resultDigest());
-    }
-
-    long lastIndex() {
-        return replica.lastIndex();
-    }
-
-    long timestampNanos() {
-        return replica.timestampNanos();
+    Replica replica() {
+        return replica;
     }
 }

@@ -45,9 +45,7 @@ public final class BackupCheck {
                     + Instant.ofEpochMilli(header.takenMillis());
             backup.jars(null).forEach(jar -> parts.add("jar: " + jar));
             if (header.hasSnapshot()) {
-                SnapshotHeader head = snapshot(backup);
-                parts.add("snapshot: through sequence " + head.sequence() + ", entry " + head.index() + ", at "
-                        + Times.of(head.timestampNanos()));
+                parts.add("snapshot: " + SnapshotsCheck.extent(snapshot(backup)));
             }
             parts.add("log: " + log(backup));
             return new Findings(subject, parts, List.of());
@@ -77,7 +75,7 @@ public final class BackupCheck {
         for (BackupEntry entry = backup.next(); entry != null; entry = backup.next()) {
             long timestampNanos = InputBatchCodec.decode(entry.term(), entry.index(), entry.inputs())
                     .timestampNanos();
-            last = ", through entry " + entry.index() + ", at " + Times.of(timestampNanos);
+            last = ", through entry " + entry.index() + SnapshotsCheck.at(timestampNanos);
             entries++;
         }
         return entries + " entries" + last;

@@ -14,15 +14,19 @@ import io.dsfm.ratis.node.results.store.StoredResults;
 import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.storage.DamagedLogException;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -43,13 +47,15 @@ public final class DirectoryCheck {
     private static final List<String> PARTS = List.of("raft", "stream", "membership");
 
     private final DataIdentity identity;
-    private final StoredFiles files;
+    private final Path directory;
+    private final RaftDirectory group;
     private final List<String> parts = new ArrayList<>();
     private final List<Finding> damage = new ArrayList<>();
 
-    private DirectoryCheck(DataIdentity identity, StoredFiles files) {
+    private DirectoryCheck(DataIdentity identity, Path directory) {
         this.identity = identity;
-        this.files = files;
+        this.directory = directory;
+        this.group = RaftDirectory.of(directory, identity.group());
     }
 
     /**
@@ -63,14 +69,13 @@ public final class DirectoryCheck {
         List<Finding> before = List.of();
         for (int pass = 1; ; pass++) {
             try {
-                StoredFiles files = StoredFiles.in(directory, identity.group());
-                SortedMap<Path, String> fingerprints = files.fingerprints();
-                DirectoryCheck check = new DirectoryCheck(identity, files);
+                DirectoryCheck check = new DirectoryCheck(identity, directory);
+                SortedMap<Path, String> fingerprints = check.fingerprints();
                 check.run();
-                check.checkJars(directory);
+                check.checkJars();
                 List<Finding> lasting =
                         check.damage.stream().filter(before::contains).toList();
-                if (fingerprints.equals(files.fingerprints())) {
+                if (fingerprints.equals(check.fingerprints())) {
                     return new Findings(describe(identity), check.parts, check.damage);
                 }
                 if (lasting.size() == check.damage.size() || pass == PASSES_MAX) {
@@ -115,7 +120,7 @@ public final class DirectoryCheck {
                 + ", version " + identity.specificationVersion();
     }
 
-    private void checkJars(Path directory) throws IOException {
+    private void checkJars() throws IOException {
         for (StoredJar jar : StoredJar.in(directory)) {
             parts.add("jar: " + jar.name());
             if (!StoredJar.sha256(jar.file()).equals(jar.sha256())) {
@@ -128,21 +133,21 @@ public final class DirectoryCheck {
 
     private void run() throws IOException {
         boolean hasJoined = checkMembership();
-        if (!Files.isDirectory(files.group().segments())) {
+        if (!Files.isDirectory(group.segments())) {
             if (hasJoined) {
                 damage.add(new Finding(
-                        files.directory().resolve("raft") + " (this node's log and vote are missing)",
+                        directory.resolve("raft") + " (this node's log and vote are missing)",
                         "restore the directory, or mount the disk that holds it"));
             } else {
                 parts.add("no data yet: the node has not joined its group");
             }
             return;
         }
-        SnapshotsCheck snapshots = SnapshotsCheck.of(identity, files.group().snapshotDirectories());
-        checkLog(files.group().segments(), snapshots);
+        SnapshotsCheck snapshots = SnapshotsCheck.of(identity, group.snapshotDirectories());
+        checkLog(group.segments(), snapshots);
         checkResults();
         try {
-            SkipFile.read(files.group().path());
+            SkipFile.read(group.path());
         } catch (DamagedDataException e) {
             damage.add(new Finding(e.file() + " (" + e.found() + ")", e.remedy()));
         }
@@ -151,12 +156,12 @@ public final class DirectoryCheck {
     /** Checks the membership file and returns whether the node has ever joined its group. */
     private boolean checkMembership() throws IOException {
         try {
-            return JoinStateFile.find(files.directory())
+            return JoinStateFile.find(directory)
                     .map(kept -> kept.status() != JoinStatus.NEW)
                     .orElse(false);
         } catch (IllegalArgumentException e) {
             damage.add(new Finding(
-                    files.directory().resolve("membership") + " (" + e.getMessage() + ")",
+                    directory.resolve("membership") + " (" + e.getMessage() + ")",
                     "the file records this node's membership: restore an intact copy, or else " + resyncRemedy()));
             return true;
         }
@@ -169,7 +174,7 @@ public final class DirectoryCheck {
             damage.add(new Finding(String.valueOf(e.getMessage()), resyncRemedy()));
         }
         // read before the log, which may grow meanwhile
-        Optional<NewestResult> newest = NewestResult.in(files.results());
+        Optional<NewestResult> newest = NewestResult.in(directory.resolve("stream"));
         SegmentSurvey log = SegmentSurvey.of(segments, snapshots.newestIndex());
         log.damage().forEach(found -> damage.add(new Finding(found, resyncRemedy())));
         long reached = Math.max(log.lastIndex(), snapshots.newestIndex());
@@ -180,11 +185,8 @@ public final class DirectoryCheck {
                             + " are missing at the end of the log, although their results were released)",
                     isSingleNode() ? resyncRemedy() : "start the node: it fetches them from the leader"));
         }
-        boolean isLogIntact = log.damage().isEmpty();
-        snapshots
-                .damaged()
-                .forEach(found ->
-                        damage.add(new Finding(found, isLogIntact ? snapshotRemedy(snapshots) : resyncRemedy())));
+        String remedy = log.damage().isEmpty() ? snapshotRemedy(snapshots) : resyncRemedy();
+        snapshots.damaged().forEach(found -> damage.add(new Finding(found, remedy)));
         parts.add("snapshots: " + snapshots.describe());
         if (log.lastIndex() >= 0) {
             parts.add("log: " + (log.damage().isEmpty() ? "intact" : "readable") + " through entry " + log.lastIndex()
@@ -207,7 +209,7 @@ public final class DirectoryCheck {
     }
 
     private void checkResults() throws IOException {
-        StoredResults results = StoredResults.in(files.results(), CleanShutdownFile.exists(files.directory()));
+        StoredResults results = StoredResults.in(directory.resolve("stream"), CleanShutdownFile.exists(directory));
         for (Path file : results.damaged()) {
             damage.add(new Finding(
                     file + " (damaged record in the result stream)",
@@ -228,5 +230,23 @@ public final class DirectoryCheck {
         return isSingleNode()
                 ? "no other node has this data: restore an intact copy"
                 : DamagedDataException.FROM_THE_OTHERS;
+    }
+
+    /** Returns the size and modification time of each log and snapshot file, to detect concurrent changes. */
+    private SortedMap<Path, String> fingerprints() throws IOException {
+        SortedMap<Path, String> fingerprints = new TreeMap<>();
+        List<Path> directories = group.snapshotDirectories();
+        if (Files.isDirectory(group.segments())) {
+            directories.add(group.segments());
+        }
+        for (Path each : directories) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(each)) {
+                for (Path file : files) {
+                    BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+                    fingerprints.put(file, attributes.size() + " " + attributes.lastModifiedTime());
+                }
+            }
+        }
+        return fingerprints;
     }
 }

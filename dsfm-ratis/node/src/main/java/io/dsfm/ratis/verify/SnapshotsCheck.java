@@ -7,6 +7,8 @@ import io.dsfm.ratis.raft.storage.SnapshotName;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,9 +56,14 @@ record SnapshotsCheck(int intact, @Nullable SnapshotHeader newest, List<String> 
     }
 
     String describe() {
-        return newest == null
-                ? "none"
-                : intact + ", the newest through sequence " + newest.sequence() + ", entry " + newest.index() + ", at "
-                        + Times.of(newest.timestampNanos());
+        return newest == null ? "none" : intact + ", the newest " + extent(newest);
+    }
+
+    static String extent(SnapshotHeader head) {
+        return "through sequence " + head.sequence() + ", entry " + head.index() + at(head.timestampNanos());
+    }
+
+    static String at(long timestampNanos) {
+        return ", at " + Instant.ofEpochSecond(0, timestampNanos).truncatedTo(ChronoUnit.SECONDS);
     }
 }

@@ -25,16 +25,13 @@ record ArchiveOrigin(String program, String layout, boolean hasTls, long loadMil
 
     /** Returns the origin of an archive that this process would build. */
     static ArchiveOrigin of(Training training) throws IOException {
-        StringBuilder program = new StringBuilder(System.getProperty("java.vm.version"))
-                .append('\n')
-                .append(System.getProperty("java.home"))
-                .append('\n');
+        StringBuilder program = new StringBuilder(
+                System.getProperty("java.vm.version") + "\n" + System.getProperty("java.home") + "\n");
         for (String jar : JvmFlags.jars().toList()) {
             Path path = Path.of(jar);
             if (Files.exists(path)) {
                 BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
-                program.append(path).append(' ').append(file.size()).append(' ').append(file.lastModifiedTime());
-                program.append('\n');
+                program.append(path + " " + file.size() + " " + file.lastModifiedTime() + "\n");
             }
         }
         return new ArchiveOrigin(

@@ -178,12 +178,7 @@ public final class ClassArchive {
         Path fresh = beside(".new");
         Files.deleteIfExists(fresh);
         try {
-            Duration timeout = isBackground ? BACKGROUND_TIMEOUT : TIMEOUT;
-            train(
-                    fresh,
-                    training.command(),
-                    timeout.plus(training.load().multipliedBy(WarmUp.TRAINING_TRIES)),
-                    isBackground);
+            train(fresh, training, isBackground);
             DurableFile.force(fresh);
             Files.deleteIfExists(origin);
             Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
@@ -224,12 +219,14 @@ public final class ClassArchive {
         }
     }
 
-    private static void train(Path fresh, List<String> training, Duration timeout, boolean isBackground)
+    private static void train(Path fresh, Training training, boolean isBackground)
             throws IOException, InterruptedException {
+        Duration load = training.load().multipliedBy(WarmUp.TRAINING_TRIES);
+        Duration timeout = load.plus(isBackground ? BACKGROUND_TIMEOUT : TIMEOUT);
         Path output = Files.createTempFile("dsfm-class-archive-", ".log");
         try {
             List<String> command = new ArrayList<>(isBackground ? Nice.prefix(NICENESS) : List.of());
-            command.addAll(NodeCommandLine.ofTraining(fresh, HEAP_MEGABYTES, training));
+            command.addAll(NodeCommandLine.ofTraining(fresh, HEAP_MEGABYTES, training.command()));
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
@@ -242,7 +239,7 @@ public final class ClassArchive {
             } finally {
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly().waitFor();
-                FileTree.delete(ScratchDirectory.of(process.toHandle()));
+                FileTree.delete(WarmUp.scratchOf(process.toHandle()));
             }
             if (process.exitValue() != 0 || !Files.isRegularFile(fresh)) {
                 String message = "the training JVM exited with status " + process.exitValue() + ": " + summary(output);

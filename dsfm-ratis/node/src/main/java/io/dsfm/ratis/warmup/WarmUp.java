@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,6 +109,11 @@ public final class WarmUp {
         this.tls = tls;
     }
 
+    /** Returns the scratch directory of a local process that shares this process's {@code java.io.tmpdir}. */
+    public static Path scratchOf(ProcessHandle process) {
+        return Path.of(System.getProperty("java.io.tmpdir"), "dsfm-warm-up-" + process.pid());
+    }
+
     /**
      * Warms up this JVM.
      *
@@ -156,13 +162,9 @@ public final class WarmUp {
         try {
             start();
             rounds = exercise();
-        } catch (IOException
-                | ConfigException
-                | DamagedDataException
-                | NodeStartException
-                | ExecutionException
-                | TimeoutException
-                | RuntimeException e) {
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException("in the warm-up: " + e);
             }
@@ -180,7 +182,10 @@ public final class WarmUp {
     }
 
     private void cleanUp() throws InterruptedException {
-        List<Thread> closers = closeAll();
+        List<Thread> closers = nodes.stream()
+                .map(node -> Daemons.named("warm-up-end").newThread(node.node()::close))
+                .toList();
+        closers.forEach(Thread::start);
         try {
             awaitEnd(closers);
         } catch (InterruptedException e) {
@@ -193,17 +198,6 @@ public final class WarmUp {
                 LOG.warn("cannot delete scratch directory: directory={}, {}", directory, e.toString());
             }
         }
-    }
-
-    /** Starts closing all nodes in parallel. */
-    private List<Thread> closeAll() {
-        List<Thread> closers = new ArrayList<>();
-        for (Member node : nodes) {
-            Thread closer = Daemons.named("warm-up-end").newThread(node.node()::close);
-            closer.start();
-            closers.add(closer);
-        }
-        return closers;
     }
 
     /** Waits for the nodes to close. One that hangs is abandoned. */
@@ -270,7 +264,7 @@ public final class WarmUp {
                     nodes.stream().map(node -> node.surroundings().network()).toList());
             churn.clients();
             List<CompletableFuture<Result>> inFlight = submit(client, INPUTS_PER_ROUND);
-            crash(awaitLeader());
+            awaitLeader().surroundings().network().close(); // to its peers, this is a crash
             await(inFlight); // completed by the next leader
             return rounds + 1;
         }
@@ -305,22 +299,15 @@ public final class WarmUp {
     }
 
     private static List<CompletableFuture<Result>> submit(GroupClient client, int inputs) {
-        List<CompletableFuture<Result>> inFlight = new ArrayList<>();
-        for (int i = 0; i < inputs; i++) {
-            inFlight.add(client.submit(new byte[INPUT_BYTES]));
-        }
-        return inFlight;
+        return Stream.generate(() -> client.submit(new byte[INPUT_BYTES]))
+                .limit(inputs)
+                .toList();
     }
 
     private static void await(List<CompletableFuture<Result>> results)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
                 .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    /** Simulates a crash by closing the node's peer connections and listening socket. */
-    private static void crash(Member node) {
-        node.surroundings().network().close();
     }
 
     /** Transfers leadership to the next node. Returns false if that fails, as it may on a busy machine. */

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 /** The state machine for the {@link WarmUp}: it counts inputs and replies with the count. */
 class WarmUpMachine implements StateMachine {
 
-    private long count;
+    long count;
 
     /** The variant that supports rollback, which exercises other code in the node. */
     private static final class Undoing extends WarmUpMachine implements Revertible {
@@ -26,13 +26,13 @@ class WarmUpMachine implements StateMachine {
 
         @Override
         public void mark(long point) {
-            marks.put(point, count());
+            marks.put(point, count);
         }
 
         @Override
         public void revertTo(long point) {
             marks.tailMap(point, false).clear();
-            count(marks.get(point));
+            count = marks.get(point);
         }
 
         @Override
@@ -82,14 +82,6 @@ class WarmUpMachine implements StateMachine {
     @Override
     public byte[] query(ByteBuffer query) {
         return bytes();
-    }
-
-    final long count() {
-        return count;
-    }
-
-    final void count(long value) {
-        count = value;
     }
 
     private byte[] bytes() {

@@ -17,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
@@ -27,8 +28,8 @@ final class HttpPortTest {
     private static final String OTHER_NODE = "http://127.0.0.1:9102";
     private static final String BROKEN = "broken";
 
-    private final BlockingQueue<EventSink> listeners = new LinkedBlockingQueue<>();
-    private final BlockingQueue<EventSink> gone = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Consumer<byte[]>> listeners = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Consumer<byte[]>> gone = new LinkedBlockingQueue<>();
     private final HttpSite site = new HttpSite(
             Map.of(
                     "/well", accept -> CompletableFuture.completedFuture(HttpReply.text(200, "it is")),
@@ -36,12 +37,12 @@ final class HttpPortTest {
                     "/broken", accept -> CompletableFuture.failedFuture(new IllegalStateException("injected"))),
             Map.of("/events", new EventFeed() {
                 @Override
-                public void subscribe(EventSink sink) {
+                public void subscribe(Consumer<byte[]> sink) {
                     listeners.add(sink);
                 }
 
                 @Override
-                public void unsubscribe(EventSink sink) {
+                public void unsubscribe(Consumer<byte[]> sink) {
                     gone.add(sink);
                 }
             }),
@@ -125,9 +126,9 @@ final class HttpPortTest {
             socket.setSoTimeout(10_000);
             socket.getOutputStream()
                     .write(("GET /events HTTP/1.1\r\nOrigin: " + OTHER_NODE + "\r\n\r\n").getBytes(US_ASCII));
-            EventSink sink = listeners.poll(10, TimeUnit.SECONDS);
+            Consumer<byte[]> sink = listeners.poll(10, TimeUnit.SECONDS);
             assertThat(sink).isNotNull();
-            sink.send("data: 1\n\n".getBytes(US_ASCII));
+            sink.accept("data: 1\n\n".getBytes(US_ASCII));
 
             assertThat(readUntil(socket.getInputStream(), "data: 1\n\n"))
                     .contains("content-type: text/event-stream", "access-control-allow-origin: " + OTHER_NODE);

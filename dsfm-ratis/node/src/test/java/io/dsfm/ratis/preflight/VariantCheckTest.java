@@ -35,7 +35,8 @@ final class VariantCheckTest {
     void findsTheProvidersInTheOrderOfTheConfiguration() throws ConfigException {
         List<StateMachineProvider> providers = List.of(FAST, SMALL, new Provider("sums", "plain", 3));
 
-        assertThat(VariantCheck.check(config("counter", "small", "fast", "small"), "n1.yaml", providers))
+        assertThat(VariantCheck.choose(config("counter", "small", "fast", "small"), "n1.yaml", providers)
+                        .full())
                 .containsExactly(SMALL, FAST, SMALL);
     }
 
@@ -43,13 +44,13 @@ final class VariantCheckTest {
     void namesAnUnknownApplicationOrVariant() {
         List<StateMachineProvider> providers = List.of(FAST, SMALL);
 
-        assertThatThrownBy(() -> VariantCheck.check(config("conter", "fast"), "n1.yaml", providers))
+        assertThatThrownBy(() -> VariantCheck.choose(config("conter", "fast"), "n1.yaml", providers))
                 .hasMessage("n1.yaml: application: found 'conter', which is not on the class path"
                         + " (did you mean 'counter'?); accepted: counter");
-        assertThatThrownBy(() -> VariantCheck.check(config("counter", "fast", "smal"), "n1.yaml", providers))
+        assertThatThrownBy(() -> VariantCheck.choose(config("counter", "fast", "smal"), "n1.yaml", providers))
                 .hasMessage("n1.yaml: variants[1]: found 'smal', which 'counter' does not have"
                         + " (did you mean 'small'?); accepted: fast, small");
-        assertThatThrownBy(() -> VariantCheck.check(config("counter", "fast"), "n1.yaml", List.of()))
+        assertThatThrownBy(() -> VariantCheck.choose(config("counter", "fast"), "n1.yaml", List.of()))
                 .hasMessageContaining("but there is none");
     }
 
@@ -57,10 +58,11 @@ final class VariantCheckTest {
     void refusesVariantsOfDifferentSpecifications() throws ConfigException {
         List<StateMachineProvider> providers = List.of(FAST, NEXT);
 
-        assertThatThrownBy(() -> VariantCheck.check(config("counter", "fast", "next"), "n1.yaml", providers))
+        assertThatThrownBy(() -> VariantCheck.choose(config("counter", "fast", "next"), "n1.yaml", providers))
                 .hasMessageContaining("variants: ")
                 .hasMessageContaining("fast=1, next=2");
-        assertThat(VariantCheck.check(config("counter", "next"), "n1.yaml", providers))
+        assertThat(VariantCheck.choose(config("counter", "next"), "n1.yaml", providers)
+                        .full())
                 .containsExactly(NEXT);
     }
 
@@ -69,9 +71,9 @@ final class VariantCheckTest {
         List<StateMachineProvider> twice = List.of(FAST, new Provider("counter", "fast", 1));
         List<StateMachineProvider> misnamed = List.of(FAST, new Provider("Counter", "", 0));
 
-        assertThatThrownBy(() -> VariantCheck.check(config("counter", "fast"), "n1.yaml", twice))
+        assertThatThrownBy(() -> VariantCheck.choose(config("counter", "fast"), "n1.yaml", twice))
                 .hasMessageContaining("also provided by");
-        assertThatThrownBy(() -> VariantCheck.check(config("counter", "fast"), "n1.yaml", misnamed))
+        assertThatThrownBy(() -> VariantCheck.choose(config("counter", "fast"), "n1.yaml", misnamed))
                 .hasMessageContaining("'Counter'")
                 .hasMessageContaining("variant: found ''")
                 .hasMessageContaining("found 0");
@@ -82,9 +84,10 @@ final class VariantCheckTest {
         NodeConfig config = config("counter", "fast", "large");
         int limit = config.limits().outputBytes();
 
-        assertThat(VariantCheck.check(config, "n1.yaml", List.of(FAST, new Provider("counter", "large", 1, limit))))
+        assertThat(VariantCheck.choose(config, "n1.yaml", List.of(FAST, new Provider("counter", "large", 1, limit)))
+                        .full())
                 .hasSize(2);
-        assertThatThrownBy(() -> VariantCheck.check(
+        assertThatThrownBy(() -> VariantCheck.choose(
                         config, "n1.yaml", List.of(FAST, new Provider("counter", "large", 1, limit + 1))))
                 .hasMessageStartingWith("n1.yaml: limits.output-bytes: found 256KiB")
                 .hasMessageEndingWith("accepted: at least " + (limit + 1) + "B");

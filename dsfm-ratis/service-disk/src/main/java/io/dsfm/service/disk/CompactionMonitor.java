@@ -33,17 +33,15 @@ final class CompactionMonitor {
     private boolean isClosed;
     private volatile @Nullable String failure;
 
-    private CompactionMonitor(RocksDB rocks, Path directory) {
+    CompactionMonitor(RocksDB rocks, Path directory) {
         this.rocks = rocks;
         this.directory = directory;
     }
 
-    static CompactionMonitor start(RocksDB rocks, Path directory) {
-        CompactionMonitor monitor = new CompactionMonitor(rocks, directory);
-        Thread thread = new Thread(monitor::run, "dsfm-disk-monitor");
+    void start() {
+        Thread thread = new Thread(this::run, "dsfm-disk-monitor");
         thread.setDaemon(true);
         thread.start();
-        return monitor;
     }
 
     /** Returns why the database takes no more writes, or null. */

@@ -47,8 +47,8 @@ final class Database {
     private final AtomicInteger references = new AtomicInteger(1);
     private final Deque<AbstractNativeReference> natives = new ArrayDeque<>();
     private final ScratchDirectory directory;
-    private final WriteOptions writeOptions;
-    private final RocksDB rocks;
+    final WriteOptions writeOptions;
+    final RocksDB rocks;
     private final CompactionMonitor monitor;
 
     private Database(ScratchDirectory directory, long cacheBytes) throws RocksDBException {
@@ -60,7 +60,8 @@ final class Database {
             closeNatives();
             throw e;
         }
-        monitor = CompactionMonitor.start(rocks, directory.path());
+        monitor = new CompactionMonitor(rocks, directory.path());
+        monitor.start();
     }
 
     /** Opens an empty database, with one reference. The database owns the directory unless this throws. */
@@ -118,14 +119,6 @@ final class Database {
         } catch (IOException e) {
             LOG.debug("unknown file system type: directory={}", path, e);
         }
-    }
-
-    RocksDB rocks() {
-        return rocks;
-    }
-
-    WriteOptions writeOptions() {
-        return writeOptions;
     }
 
     /** Throws if a flush or compaction has failed. Reads still work then. */

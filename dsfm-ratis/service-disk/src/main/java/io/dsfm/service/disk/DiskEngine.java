@@ -7,11 +7,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** The engine of the {@code disk} variant. Its settings are {@code directory} and {@code cache}. */
+/**
+ * The engine of the {@code disk} variant. Its settings are {@code directory} and {@code cache}. RocksDB is not loaded
+ * before the first store is created.
+ */
 public final class DiskEngine implements Engine {
-
-    /** Creates the engine. RocksDB is not loaded before the first store is created. */
-    public DiskEngine() {}
 
     @Override
     public String name() {

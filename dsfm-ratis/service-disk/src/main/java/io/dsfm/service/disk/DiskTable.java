@@ -32,21 +32,21 @@ final class DiskTable {
     }
 
     byte @Nullable [] get(Database database, ReadOptions options, byte[] key) throws RocksDBException {
-        return database.rocks().get(options, stored(number, key));
+        return database.rocks.get(options, stored(number, key));
     }
 
     byte @Nullable [] put(Database database, ReadOptions options, byte[] key, byte @Nullable [] value)
             throws RocksDBException {
         database.requireWritable();
         byte[] stored = stored(number, key);
-        byte[] previous = database.rocks().get(options, stored);
+        byte[] previous = database.rocks.get(options, stored);
         if (value != null) {
             if (previous == null) {
                 empty.onInserted(stored);
             }
-            database.rocks().put(database.writeOptions(), stored, value);
+            database.rocks.put(database.writeOptions, stored, value);
         } else if (previous != null) {
-            database.rocks().delete(database.writeOptions(), stored);
+            database.rocks.delete(database.writeOptions, stored);
         }
         return previous;
     }

@@ -29,7 +29,7 @@ class DiskView implements View {
             String table, byte[] from, byte @Nullable [] end, boolean isDescending, int rowsMax) {
         return handle.call((database, options) -> {
             DiskTable found = tables.get(table);
-            return found == null ? List.of() : found.scan(database.rocks(), options, from, end, isDescending, rowsMax);
+            return found == null ? List.of() : found.scan(database.rocks, options, from, end, isDescending, rowsMax);
         });
     }
 

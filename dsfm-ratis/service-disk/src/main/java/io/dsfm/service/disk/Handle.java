@@ -39,7 +39,7 @@ final class Handle {
         return () -> {
             options.close();
             if (snapshot != null) {
-                database.rocks().releaseSnapshot(snapshot);
+                database.rocks.releaseSnapshot(snapshot);
             }
             database.release();
         };
@@ -61,7 +61,7 @@ final class Handle {
     /** Returns a handle for the rows as they are now. */
     Handle snapshot() {
         return call((open, unused) -> {
-            Snapshot snapshot = open.rocks().getSnapshot();
+            Snapshot snapshot = open.rocks.getSnapshot();
             open.retain();
             return new Handle(open, snapshot);
         });

@@ -44,9 +44,9 @@ final class FullDiskTest {
         try (Store store = new DiskStore(database)) {
             store.put("t", KEY, KEY);
             try (View view = store.freeze()) {
-                while (database.rocks().getLongProperty("rocksdb.background-errors") == 0) {
+                while (database.rocks.getLongProperty("rocksdb.background-errors") == 0) {
                     store.put("t", bytes(8), bytes(256 << 10));
-                    awaitBackgroundWork(database.rocks()); // so that no flush is the first to fail
+                    awaitBackgroundWork(database.rocks); // so that no flush is the first to fail
                 }
                 // These writes need no flush, so RocksDB itself would accept all of them.
                 assertFillsUp(() -> {

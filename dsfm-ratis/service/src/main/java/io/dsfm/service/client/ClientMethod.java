@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 record ClientMethod(String name, boolean isQuery, Message response, boolean isAsync, boolean isExecuted) {
 
     /** Matches a method with its rpc, or throws an {@link IllegalArgumentException} that says what is wrong. */
-    static ClientMethod of(Method method, ServiceCodec codec) {
-        MethodDescriptor rpc = rpc(method.getName(), codec);
+    static ClientMethod of(Method method, Schema schema) {
+        MethodDescriptor rpc = rpc(method.getName(), schema);
         Class<?>[] parameters = method.getParameterTypes();
         boolean isQuery = Schema.isQuery(rpc);
         boolean hasOption = parameters.length == 2
@@ -49,14 +49,14 @@ record ClientMethod(String name, boolean isQuery, Message response, boolean isAs
         return new ClientMethod(rpc.getName(), isQuery, response, !value.equals(returned), !reply.equals(value));
     }
 
-    private static MethodDescriptor rpc(String javaName, ServiceCodec codec) {
+    private static MethodDescriptor rpc(String javaName, Schema schema) {
         for (String name : List.of(javaName, javaName.replaceFirst("Async$", ""))) {
             List<Predicate<String>> rules = List.of(
                     rpc -> rpc.equals(
                             Character.toUpperCase(javaName.charAt(0)) + name.substring(Math.min(1, name.length()))),
                     rpc -> rpc.replace("_", "").equalsIgnoreCase(name.replace("_", "")));
             for (Predicate<String> rule : rules) {
-                List<MethodDescriptor> found = codec.service().getMethods().stream()
+                List<MethodDescriptor> found = schema.service().getMethods().stream()
                         .filter(rpc -> rule.test(rpc.getName()))
                         .toList();
                 if (found.size() == 1) {
@@ -64,7 +64,7 @@ record ClientMethod(String name, boolean isQuery, Message response, boolean isAs
                 }
             }
         }
-        throw new IllegalArgumentException("matches no rpc, accepted: " + codec.methodNames());
+        throw new IllegalArgumentException("matches no rpc, accepted: " + schema.methodNames());
     }
 
     /** Returns {@code T} if the type is {@code wrapper<T>}, and otherwise the type itself. */

@@ -90,7 +90,7 @@ public final class ServiceClient {
         if (!problems.isEmpty()) {
             problems.sort(null);
             throw new IllegalArgumentException(api.getName() + " does not match the service "
-                    + codec.service().getFullName() + ":" + String.join("", problems));
+                    + codec.schema().service().getFullName() + ":" + String.join("", problems));
         }
         return api.cast(Proxy.newProxyInstance(api.getClassLoader(), new Class<?>[] {api}, service::invoke));
     }
@@ -106,7 +106,7 @@ public final class ServiceClient {
             handlers.put(
                     method, (proxy, called, arguments) -> body.bindTo(proxy).invokeWithArguments(arguments));
         } else if (!Modifier.isStatic(method.getModifiers()) && !isOfObject(method)) {
-            ClientMethod rpc = ClientMethod.of(method, codec);
+            ClientMethod rpc = ClientMethod.of(method, codec.schema());
             handlers.put(method, (proxy, called, arguments) -> call(rpc, arguments));
         }
     }
@@ -125,7 +125,9 @@ public final class ServiceClient {
         return switch (method.getName()) {
             case "equals" -> proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);
-            default -> "client " + client.clientId() + " of " + codec.service().getFullName();
+            default ->
+                "client " + client.clientId() + " of "
+                        + codec.schema().service().getFullName();
         };
     }
 

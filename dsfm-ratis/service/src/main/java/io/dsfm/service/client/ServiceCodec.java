@@ -2,7 +2,6 @@ package io.dsfm.service.client;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
-import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Message;
 import io.dsfm.ratis.client.Result;
@@ -86,7 +85,7 @@ public final class ServiceCodec {
      * @throws IllegalArgumentException if there is no such rpc, or if it takes another type
      */
     public byte[] encode(String method, Message request) {
-        requireType(method(method).getInputType(), request, "request", method);
+        GeneratedTypes.requireType(schema.requireMethod(method).getInputType(), request, "request", method);
         return new Envelope(method, request.toByteArray()).encode();
     }
 
@@ -133,8 +132,8 @@ public final class ServiceCodec {
                 GeneratedTypes.prototype(type).getDescriptorForType().getFullName());
     }
 
-    ServiceDescriptor service() {
-        return schema.service();
+    Schema schema() {
+        return schema;
     }
 
     <R extends Message> Executed<R> executed(Result result, R prototype) {
@@ -150,28 +149,9 @@ public final class ServiceCodec {
         if (code != null) {
             throw new RejectedException(reply.method(), code, reply.message(), result);
         }
-        requireType(method(reply.method()).getOutputType(), prototype, "response", reply.method());
+        GeneratedTypes.requireType(
+                schema.requireMethod(reply.method()).getOutputType(), prototype, "response", reply.method());
         return GeneratedTypes.parse(prototype, reply.response());
-    }
-
-    private MethodDescriptor method(String name) {
-        MethodDescriptor method = schema.method(name);
-        if (method == null) {
-            throw new IllegalArgumentException("unknown method: name='" + name + "', accepted: " + methodNames());
-        }
-        return method;
-    }
-
-    List<String> methodNames() {
-        return service().getMethods().stream().map(MethodDescriptor::getName).toList();
-    }
-
-    private static void requireType(Descriptor expected, Message message, String role, String method) {
-        String found = message.getDescriptorForType().getFullName();
-        if (!found.equals(expected.getFullName())) {
-            throw new IllegalArgumentException("wrong " + role + " type: method=" + method + ", type=" + found
-                    + ", accepted: " + expected.getFullName());
-        }
     }
 
     private List<Message> decode(Stream<byte[]> payloads) {

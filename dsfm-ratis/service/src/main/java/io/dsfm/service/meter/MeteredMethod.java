@@ -1,6 +1,7 @@
 package io.dsfm.service.meter;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -141,12 +142,8 @@ final class MeteredMethod {
         for (Object local : locals) {
             slots += Opcodes.LONG.equals(local) || Opcodes.DOUBLE.equals(local) ? 2 : 1;
         }
-        for (; slots < meterSlot; slots++) {
-            locals.add(Opcodes.TOP);
-        }
-        locals.add(METER);
-        locals.add(Opcodes.INTEGER);
-        locals.add(Opcodes.INTEGER);
+        locals.addAll(Collections.nCopies(meterSlot - slots, Opcodes.TOP));
+        locals.addAll(List.of(METER, Opcodes.INTEGER, Opcodes.INTEGER));
         frame.local = locals;
     }
 
@@ -315,9 +312,7 @@ final class MeteredMethod {
 
     private static InsnList list(AbstractInsnNode... instructions) {
         InsnList list = new InsnList();
-        for (AbstractInsnNode instruction : instructions) {
-            list.add(instruction);
-        }
+        List.of(instructions).forEach(list::add);
         return list;
     }
 }

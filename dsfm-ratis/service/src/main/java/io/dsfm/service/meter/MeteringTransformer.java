@@ -2,6 +2,7 @@ package io.dsfm.service.meter;
 
 import io.dsfm.statemachine.ClassTransformer;
 import java.util.List;
+import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassTooLargeException;
 import org.objectweb.asm.ClassWriter;
@@ -34,17 +35,9 @@ public final class MeteringTransformer implements ClassTransformer {
         "org.rocksdb."
     };
 
-    /** Creates the transformer. */
-    public MeteringTransformer() {}
-
     @Override
     public boolean accepts(String name) {
-        for (String prefix : UNMETERED) {
-            if (name.startsWith(prefix)) {
-                return false;
-            }
-        }
-        return true;
+        return Stream.of(UNMETERED).noneMatch(name::startsWith);
     }
 
     @Override

@@ -36,14 +36,14 @@ final class Dispatcher {
 
     final Indexes indexes;
     private final Definition definition;
-    private final Rows rows;
+    final Rows rows;
     private final Access access = new Access();
     private final SystemTables system;
     private final Effects effects;
     private final CallContext context;
     private final Failures failures;
     private final Overruns overruns;
-    private final Object service;
+    final Object service;
 
     Dispatcher(Definition definition, Rows rows) {
         int outputBytesMax = definition.service().outputBytes();
@@ -56,14 +56,6 @@ final class Dispatcher {
         this.overruns = new Overruns(rows, definition.service());
         this.indexes = new Indexes(rows, access, definition.service().version());
         this.service = definition.newService(indexes.tables, access);
-    }
-
-    Rows rows() {
-        return rows;
-    }
-
-    Object service() {
-        return service;
     }
 
     void execute(InputContext input, ByteBuffer bytes, Outputs outputs) {

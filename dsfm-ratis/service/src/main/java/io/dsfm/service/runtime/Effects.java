@@ -5,41 +5,17 @@ import io.dsfm.service.Rejection;
 import io.dsfm.statemachine.Outputs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The events and timer changes of a transaction, held back until it commits. Counts their size as a node does. */
 final class Effects {
-
-    private sealed interface Effect {
-        void publish(Outputs outputs);
-    }
-
-    private record Event(int type, byte[] bytes) implements Effect {
-        @Override
-        public void publish(Outputs outputs) {
-            outputs.event(type, bytes);
-        }
-    }
-
-    private record Scheduled(long timerId, long deadlineNanos) implements Effect {
-        @Override
-        public void publish(Outputs outputs) {
-            outputs.scheduleTimer(timerId, deadlineNanos);
-        }
-    }
-
-    private record Cancelled(long timerId) implements Effect {
-        @Override
-        public void publish(Outputs outputs) {
-            outputs.cancelTimer(timerId);
-        }
-    }
 
     private static final int EVENT_HEADER_BYTES = 8;
     private static final int SCHEDULED_BYTES = 17;
     private static final int CANCELLED_BYTES = 9;
 
     private final int bytesMax;
-    private final List<Effect> effects = new ArrayList<>();
+    private final List<Consumer<Outputs>> effects = new ArrayList<>();
     /** Includes what did not fit, so that the call is rejected even if the handler catches the rejection. */
     private long sizeBytes;
 
@@ -48,15 +24,15 @@ final class Effects {
     }
 
     void event(int type, byte[] bytes) {
-        add(new Event(type, bytes), EVENT_HEADER_BYTES + (long) bytes.length);
+        add(outputs -> outputs.event(type, bytes), EVENT_HEADER_BYTES + (long) bytes.length);
     }
 
     void schedule(long timerId, long deadlineNanos) {
-        add(new Scheduled(timerId, deadlineNanos), SCHEDULED_BYTES);
+        add(outputs -> outputs.scheduleTimer(timerId, deadlineNanos), SCHEDULED_BYTES);
     }
 
     void cancel(long timerId) {
-        add(new Cancelled(timerId), CANCELLED_BYTES);
+        add(outputs -> outputs.cancelTimer(timerId), CANCELLED_BYTES);
     }
 
     /** Throws a {@link Rejection} unless the effects and a reply of this size fit into one output. */
@@ -71,7 +47,7 @@ final class Effects {
 
     void publish(Outputs outputs) {
         for (int i = 0; i < effects.size(); i++) {
-            effects.get(i).publish(outputs);
+            effects.get(i).accept(outputs);
         }
         clear();
     }
@@ -81,7 +57,7 @@ final class Effects {
         sizeBytes = 0;
     }
 
-    private void add(Effect effect, long bytes) {
+    private void add(Consumer<Outputs> effect, long bytes) {
         sizeBytes += bytes;
         requireRoomFor(0);
         effects.add(effect);

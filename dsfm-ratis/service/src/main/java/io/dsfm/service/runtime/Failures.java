@@ -60,20 +60,17 @@ final class Failures {
     }
 
     byte[] failedInput(String method, long sequence) {
-        return rejected(
+        return failed(
                 method,
-                new Rejection(
-                        Code.INTERNAL,
-                        "the handler failed, and the call was rolled back: method=" + method + ", sequence=" + sequence
-                                + "; see the node's log for the exception"));
+                "the handler failed, and the call was rolled back: method=" + method + ", sequence=" + sequence);
     }
 
     byte[] failedQuery(String method) {
-        return rejected(
-                method,
-                new Rejection(
-                        Code.INTERNAL,
-                        "the handler failed: method=" + method + "; see the node's log for the exception"));
+        return failed(method, "the handler failed: method=" + method);
+    }
+
+    private byte[] failed(String method, String what) {
+        return rejected(method, new Rejection(Code.INTERNAL, what + "; see the node's log for the exception"));
     }
 
     void logFailedQuery(String method, Throwable cause) {

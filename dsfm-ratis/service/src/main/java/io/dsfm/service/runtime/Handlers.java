@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,18 +43,14 @@ final class Handlers {
 
     Handlers(Class<?> type, ServiceDescriptor service) {
         List<Method> methods = methodsOf(type);
-        List<Method> plain = methods.stream()
-                .filter(method ->
-                        !method.isAnnotationPresent(OnTimer.class) && !method.isAnnotationPresent(Migration.class))
-                .toList();
+        Predicate<Method> isTimer = method -> method.isAnnotationPresent(OnTimer.class);
+        Predicate<Method> isMigration = method -> method.isAnnotationPresent(Migration.class);
+        List<Method> plain =
+                methods.stream().filter(isTimer.or(isMigration).negate()).toList();
         Map<Method, String> bound = new HashMap<>();
         service.getMethods().forEach(rpc -> bindRpc(rpc, candidates(rpc, plain), bound));
-        bindTimers(methods.stream()
-                .filter(method -> method.isAnnotationPresent(OnTimer.class))
-                .toList());
-        migration = bindMigration(methods.stream()
-                .filter(method -> method.isAnnotationPresent(Migration.class))
-                .toList());
+        bindTimers(methods.stream().filter(isTimer).toList());
+        migration = bindMigration(methods.stream().filter(isMigration).toList());
     }
 
     /** One line for each handler that is missing, mistyped or duplicate. */

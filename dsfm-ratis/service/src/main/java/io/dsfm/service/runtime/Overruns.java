@@ -60,11 +60,13 @@ final class Overruns {
     }
 
     Budget ofInput(String method, byte[] request, long logNanos) {
-        return table.rowCount() == 0 ? full : budget(stored(method, logNanos), request);
+        return table.rowCount() > 0 && isReduced(stored(method, logNanos), request) ? reduced : full;
     }
 
     Budget ofQuery(String method, byte[] request) {
-        return ofQueries.isEmpty() ? full : budget(recent(ofQueries.get(method), System.nanoTime()), request);
+        return !ofQueries.isEmpty() && isReduced(recent(ofQueries.get(method), System.nanoTime()), request)
+                ? reduced
+                : full;
     }
 
     boolean isFull(Budget budget) {
@@ -85,10 +87,6 @@ final class Overruns {
         if (!isReduced(last, request)) {
             ofQueries.put(method, new Last(version, last != null, nowNanos, Digest64.of(request)));
         }
-    }
-
-    private Budget budget(@Nullable Last last, byte[] request) {
-        return isReduced(last, request) ? reduced : full;
     }
 
     private static boolean isReduced(@Nullable Last last, byte[] request) {

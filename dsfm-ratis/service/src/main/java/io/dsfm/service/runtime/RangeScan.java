@@ -18,32 +18,17 @@ import org.jspecify.annotations.Nullable;
  * A scan of a key range. Its iterator reads ahead in batches, and discards a batch that a write may have made stale. The
  * size of a batch, which depends on the engine, thus never affects what a handler sees.
  */
-final class RangeScan<K, V extends Message> implements Scan<K, V> {
+record RangeScan<K, V extends Message>(
+        StoredTable<?, ?> table,
+        BiFunction<byte[], byte[], Row<K, V>> decoder,
+        byte[] from,
+        byte @Nullable [] end,
+        boolean isDescending,
+        long rowsMax)
+        implements Scan<K, V> {
 
     private static final int FIRST_BATCH_ROWS = 4;
     private static final int BATCH_ROWS_MAX = 256;
-
-    private final StoredTable<?, ?> table;
-    private final BiFunction<byte[], byte[], Row<K, V>> decoder;
-    private final byte[] from;
-    private final byte @Nullable [] end;
-    private final boolean isDescending;
-    private final long rowsMax;
-
-    RangeScan(
-            StoredTable<?, ?> table,
-            BiFunction<byte[], byte[], Row<K, V>> decoder,
-            byte[] from,
-            byte @Nullable [] end,
-            boolean isDescending,
-            long rowsMax) {
-        this.table = table;
-        this.decoder = decoder;
-        this.from = from;
-        this.end = end;
-        this.isDescending = isDescending;
-        this.rowsMax = rowsMax;
-    }
 
     @Override
     public Scan<K, V> reversed() {

@@ -225,7 +225,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     /** The current service object, for a test kit. */
     public Object service() {
-        return dispatcher.service();
+        return dispatcher.service;
     }
 
     /**
@@ -256,7 +256,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     }
 
     private Rows rows() {
-        return dispatcher.rows();
+        return dispatcher.rows;
     }
 
     private Summary summary() {

@@ -18,9 +18,6 @@ import java.util.Set;
 /** Supplies the variants of the classes that are listed in {@code META-INF/dsfm/services}. */
 public final class ServiceSource implements VariantSource {
 
-    /** Creates the source. */
-    public ServiceSource() {}
-
     @Override
     public List<StateMachineProvider> variants(ClassLoader loader) {
         Map<String, ServiceProvider> providers = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package io.dsfm.service.schema;
 
+import com.google.protobuf.Descriptors.MethodDescriptor;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -28,7 +29,12 @@ public final class Catalog {
     private static final int FORMAT = 1;
 
     /** A table's key and row types, or a method's request and reply types. */
-    record Signature(String from, String to) {}
+    record Signature(String from, String to) {
+        static Signature of(MethodDescriptor method) {
+            return new Signature(
+                    method.getInputType().getFullName(), method.getOutputType().getFullName());
+        }
+    }
 
     final SortedMap<String, Signature> tables = new TreeMap<>();
     final SortedMap<String, Signature> methods = new TreeMap<>();

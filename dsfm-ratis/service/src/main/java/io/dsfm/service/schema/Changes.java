@@ -93,12 +93,7 @@ public final class Changes {
         if (now == null) {
             later.service().getMethods().stream()
                     .filter(other -> earlier.method(other.getName()) == null
-                            && other.getInputType()
-                                    .getFullName()
-                                    .equals(was.getInputType().getFullName())
-                            && other.getOutputType()
-                                    .getFullName()
-                                    .equals(was.getOutputType().getFullName()))
+                            && Catalog.Signature.of(other).equals(Catalog.Signature.of(was)))
                     .findFirst()
                     .ifPresentOrElse(
                             heir -> add(

@@ -70,8 +70,7 @@ final class Evolution {
     }
 
     private void method(MethodDescriptor method) {
-        Signature now = new Signature(
-                method.getInputType().getFullName(), method.getOutputType().getFullName());
+        Signature now = Signature.of(method);
         Signature old = catalog.methods.computeIfAbsent(method.getName(), name -> now);
         String advice = " (add a method with a new name instead)";
         same("the request type of method " + method.getName(), old.from(), now.from(), advice);

@@ -154,6 +154,18 @@ public final class Schema {
         return null;
     }
 
+    public MethodDescriptor requireMethod(String name) {
+        MethodDescriptor method = method(name);
+        if (method == null) {
+            throw new IllegalArgumentException("unknown method: name='" + name + "', accepted: " + methodNames());
+        }
+        return method;
+    }
+
+    public List<String> methodNames() {
+        return service.getMethods().stream().map(MethodDescriptor::getName).toList();
+    }
+
     /** Encodes the schema for another build. The bytes depend on the Protobuf version, unlike a {@link Catalog}'s. */
     public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -32,7 +32,7 @@ final class Branch extends Node {
     Branch(Node left, Split split, long generation) {
         super(generation);
         insert(0, LOWEST, left);
-        insert(1, split.separator, split.right);
+        insert(1, split.separator(), split.right());
     }
 
     /** The child that replaces a root with no other child, and otherwise this node. */
@@ -149,7 +149,7 @@ final class Branch extends Node {
 
     private void splitChild(int slot, boolean isAppend, Generations generations) {
         Split split = children[slot].split(isAppend, generations.current());
-        insert(slot + 1, split.separator, split.right);
+        insert(slot + 1, split.separator(), split.right());
     }
 
     private void mergeWithNext(int slot, Generations generations) {

@@ -6,9 +6,6 @@ import java.util.TreeSet;
 /** The engine of the {@code heap} variant. It has no settings. */
 public final class HeapEngine implements Engine {
 
-    /** Creates the engine. */
-    public HeapEngine() {}
-
     @Override
     public String name() {
         return "heap";

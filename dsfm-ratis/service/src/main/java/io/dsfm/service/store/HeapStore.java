@@ -11,9 +11,6 @@ public final class HeapStore implements Store {
     private final Generations generations = new Generations();
     private final Trees trees = new Trees(new HashMap<>());
 
-    /** Creates an empty store. */
-    public HeapStore() {}
-
     @Override
     public byte @Nullable [] get(String table, byte[] key) {
         return trees.get(table, key);

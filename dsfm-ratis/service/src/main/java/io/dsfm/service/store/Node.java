@@ -10,15 +10,7 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class Node permits Leaf, Branch {
 
     /** The right part of a node that was split, and the lower bound of its keys. */
-    static final class Split {
-        final byte[] separator;
-        final Node right;
-
-        Split(byte[] separator, Node right) {
-            this.separator = separator;
-            this.right = right;
-        }
-    }
+    record Split(byte[] separator, Node right) {}
 
     /** The generation in which this node was created. */
     final long generation;

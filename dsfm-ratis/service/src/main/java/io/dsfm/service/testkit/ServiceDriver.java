@@ -127,12 +127,7 @@ final class ServiceDriver implements AutoCloseable {
         ServiceMachine restored = next.create();
         ServiceMachine unneeded = restored;
         try {
-            ByteArrayInputStream in = new ByteArrayInputStream(snapshot.toByteArray());
-            if (next.specificationVersion() == provider.specificationVersion()) {
-                restored.restoreSnapshot(in);
-            } else {
-                restored.restoreSnapshot(provider.specificationVersion(), in);
-            }
+            restored.restoreSnapshot(provider.specificationVersion(), new ByteArrayInputStream(snapshot.toByteArray()));
             unneeded = machine;
         } finally {
             unneeded.close();

@@ -92,20 +92,20 @@ public final class ServiceTestKit {
             throw new IllegalArgumentException(
                     "weight out of range: weight=" + weight + ", accepted: 0 to " + WEIGHT_MAX);
         }
-        weights.put(Calls.method(heap, method).getName(), weight);
+        weights.put(heap.model().requireMethod(method).getName(), weight);
         return this;
     }
 
     /** Adds an example request. The run starts with the examples in order, and later repeats and varies them. */
     public ServiceTestKit example(String method, Message request) {
-        MethodDescriptor rpc = Calls.method(heap, method);
+        MethodDescriptor rpc = heap.model().requireMethod(method);
         examples.add(Workload.Example.of(rpc, exampleCaller, Calls.encode(rpc, request)));
         return this;
     }
 
     /** Like {@link #example(String, Message)}, with the request in JSON. */
     public ServiceTestKit example(String method, String json) {
-        MethodDescriptor rpc = Calls.method(heap, method);
+        MethodDescriptor rpc = heap.model().requireMethod(method);
         examples.add(Workload.Example.of(rpc, exampleCaller, Calls.encode(heap, rpc, json)));
         return this;
     }

@@ -74,14 +74,14 @@ public final class ServiceTester implements AutoCloseable {
      */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     public <R extends Message> R call(String method, Message request) {
-        MethodDescriptor rpc = Calls.method(driver.provider(), method);
+        MethodDescriptor rpc = driver.provider().model().requireMethod(method);
         return (R) call(rpc, Calls.encode(rpc, request));
     }
 
     /** Like {@link #call(String, Message)}, with the request in JSON, as on the command line. */
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
     public <R extends Message> R call(String method, String json) {
-        MethodDescriptor rpc = Calls.method(driver.provider(), method);
+        MethodDescriptor rpc = driver.provider().model().requireMethod(method);
         return (R) call(rpc, Calls.encode(driver.provider(), rpc, json));
     }
 

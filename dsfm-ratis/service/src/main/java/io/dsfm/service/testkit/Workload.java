@@ -150,15 +150,11 @@ final class Workload {
                     && driver.nextDeadlineNanos() < LAST_NANOS;
             endNanos = Math.max(endNanos + USUAL.stepNanos(random), isJump ? driver.nextDeadlineNanos() : 0);
             commands.add(new Call(bytes, clientId, caller, endNanos - driver.nowNanos()));
-        }
-        for (int left = FIRINGS_PER_CALL_MAX;
-                left > 0 && !Schema.isQuery(method) && driver.nextDeadlineNanos() <= endNanos;
-                left--) {
-            long dueNanos = endNanos;
-            record("timers 1 deadline+0 1");
-            watch(() -> driver.tryFire(dueNanos), null);
-        }
-        if (!Schema.isQuery(method)) {
+            for (int left = FIRINGS_PER_CALL_MAX; left > 0 && driver.nextDeadlineNanos() <= endNanos; left--) {
+                long dueNanos = endNanos;
+                record("timers 1 deadline+0 1");
+                watch(() -> driver.tryFire(dueNanos), null);
+            }
             record("input 1 " + (endNanos - driver.nowNanos()) + " " + clientId + " "
                     + HexFormat.of().formatHex(bytes) + Recording.callerSuffix(caller));
         }

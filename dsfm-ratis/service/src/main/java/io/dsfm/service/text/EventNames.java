@@ -21,21 +21,16 @@ final class EventNames {
 
     EventNames(Schema schema) {
         this.schema = schema;
-        List<Descriptor> messages = schema.messages().stream()
+        this.byType = schema.messages().stream()
                 .filter(type -> !type.getFile().getName().equals("google/protobuf/descriptor.proto"))
-                .toList();
-        this.byType = messages.stream().collect(groupingBy(type -> Envelope.eventType(type.getFullName())));
-    }
-
-    String of(Descriptor type) {
-        return schema.eventName(type);
+                .collect(groupingBy(type -> Envelope.eventType(type.getFullName())));
     }
 
     String format(int type) {
         List<Descriptor> messages = byType.get(type);
         return messages == null
                 ? Integer.toString(type)
-                : messages.stream().map(this::of).collect(joining("+"));
+                : messages.stream().map(schema::eventName).collect(joining("+"));
     }
 
     int parse(String text) {
@@ -45,7 +40,7 @@ final class EventNames {
         for (Map.Entry<Integer, List<Descriptor>> entry : byType.entrySet()) {
             int type = entry.getKey();
             boolean isNamed = entry.getValue().stream()
-                    .anyMatch(message -> text.equals(of(message)) || text.equals(message.getFullName()));
+                    .anyMatch(message -> text.equals(schema.eventName(message)) || text.equals(message.getFullName()));
             if (text.equals(format(type)) || (isNamed && entry.getValue().size() == 1)) {
                 return type;
             }
@@ -57,7 +52,7 @@ final class EventNames {
         throw new IllegalArgumentException("unknown event type: text='" + JsonSyntax.excerpt(text) + "', accepted: "
                 + schema.messages().stream()
                         .filter(type -> !type.getFullName().startsWith("google.protobuf."))
-                        .map(type -> of(type) + ", ")
+                        .map(type -> schema.eventName(type) + ", ")
                         .collect(joining())
                 + "0 to 65535");
     }

@@ -33,9 +33,9 @@ public final class JsonMessages {
         this(schema::message);
     }
 
-    private JsonMessages(Function<String, @Nullable Descriptor> types) {
+    private JsonMessages(AnyTypes types) {
         this.parser = new MessageParser(types);
-        this.printer = MessagePrinter.strict(types);
+        this.printer = new MessagePrinter(types, true);
     }
 
     /**
@@ -62,7 +62,8 @@ public final class JsonMessages {
     /** Like {@link #format(Descriptor, byte[])}, but prints a substitute for a value that has no form. */
     public static String show(Descriptor type, byte[] message, Function<String, @Nullable Descriptor> types) {
         try {
-            return JsonSyntax.format(new MessagePrinter(types).print(DynamicMessage.parseFrom(type, message)));
+            return JsonSyntax.format(
+                    new MessagePrinter(types::apply, false).print(DynamicMessage.parseFrom(type, message)));
         } catch (InvalidProtocolBufferException e) {
             return "{" + quote(JsonForm.UNKNOWN) + ": " + quote(HexFormat.of().formatHex(message)) + "}";
         }

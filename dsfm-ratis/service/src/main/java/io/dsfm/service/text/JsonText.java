@@ -22,10 +22,12 @@ import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -55,7 +57,7 @@ public final class JsonText implements TextFormat {
     public JsonText(Schema schema) {
         this.schema = schema;
         this.parser = new MessageParser(schema::message);
-        this.printer = new MessagePrinter(schema::message);
+        this.printer = new MessagePrinter(schema::message, false);
         this.events = new EventNames(schema);
     }
 
@@ -112,7 +114,7 @@ public final class JsonText implements TextFormat {
         }
         return reply.code() == null
                 ? fields(responseType(reply), reply.response())
-                : Map.of("@rejected", rejectionFields(reply));
+                : Map.of("@rejected", new TreeMap<>(Map.of("code", reply.code().name(), "message", reply.message())));
     }
 
     @Override
@@ -138,7 +140,8 @@ public final class JsonText implements TextFormat {
             return formatEventType(type) + " " + malformed(bytes);
         }
         Descriptor message = schema.message(event.name());
-        return (message == null ? excerpt(event.name()) : events.of(message)) + " " + format(message, event.body());
+        return (message == null ? excerpt(event.name()) : schema.eventName(message)) + " "
+                + format(message, event.body());
     }
 
     @Override
@@ -257,12 +260,7 @@ public final class JsonText implements TextFormat {
         if (json == null) {
             return Map.of();
         }
-        if (json instanceof JsonObject object) {
-            return members(object);
-        }
-        JsonObject wrapper = new JsonObject();
-        wrapper.add("value", json);
-        return members(wrapper);
+        return json instanceof JsonObject object ? members(object) : Collections.singletonMap("value", plain(json));
     }
 
     private @Nullable JsonElement json(@Nullable Descriptor type, byte[] bytes) {
@@ -285,9 +283,7 @@ public final class JsonText implements TextFormat {
             return members(object);
         }
         if (json instanceof JsonArray array) {
-            List<@Nullable Object> elements = new ArrayList<>();
-            array.forEach(element -> elements.add(plain(element)));
-            return elements;
+            return array.asList().stream().map(JsonText::plain).toList();
         }
         if (!(json instanceof JsonPrimitive value)) {
             return null;
@@ -298,13 +294,6 @@ public final class JsonText implements TextFormat {
         Number number = value.getAsNumber();
         // Through the text, so that the float 0.1 does not become 0.10000000149.
         return number instanceof Integer || number instanceof Long ? number : Double.valueOf(number.toString());
-    }
-
-    private static Map<String, Object> rejectionFields(Reply reply) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("code", String.valueOf(reply.code()));
-        fields.put("message", reply.message());
-        return fields;
     }
 
     private static @Nullable Envelope envelope(ByteBuffer bytes) {

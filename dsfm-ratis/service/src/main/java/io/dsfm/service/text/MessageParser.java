@@ -14,7 +14,6 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.util.JsonFormat;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.wire.Canonical;
 import java.util.HashSet;
@@ -22,7 +21,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +36,8 @@ final class MessageParser {
 
     private final AnyTypes types;
 
-    /** Creates a parser that finds the type of an {@code Any}'s content by its full name. */
-    MessageParser(Function<String, @Nullable Descriptor> types) {
-        this.types = new AnyTypes(types);
+    MessageParser(AnyTypes types) {
+        this.types = types;
     }
 
     Message parse(Descriptor type, JsonElement json) {
@@ -83,13 +80,7 @@ final class MessageParser {
 
     private static @Nullable Message freeForm(Descriptor type, JsonElement json, String path) {
         requireStorable(json, path);
-        try {
-            DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-            JsonFormat.parser().merge(json.toString(), message);
-            return message.build();
-        } catch (InvalidProtocolBufferException e) {
-            return null;
-        }
+        return StringForms.withJsonFormat(type, json);
     }
 
     /** Rejects the free-form values that {@code JsonFormat} would change. */

@@ -20,8 +20,6 @@ import io.dsfm.service.wire.Canonical;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts messages to Protobuf's JSON mapping. Unlike {@code JsonFormat}, it shows unknown fields, quotes only those
@@ -35,19 +33,10 @@ final class MessagePrinter {
     private final AnyTypes types;
     private final boolean isStrict;
 
-    /** Creates a printer that accepts every message, and finds the type of an {@code Any}'s content by its full name. */
-    MessagePrinter(Function<String, @Nullable Descriptor> types) {
-        this(types, false);
-    }
-
-    private MessagePrinter(Function<String, @Nullable Descriptor> types, boolean isStrict) {
-        this.types = new AnyTypes(types);
+    /** A strict printer throws {@link IllegalArgumentException} for a value that has no form in the mapping. */
+    MessagePrinter(AnyTypes types, boolean isStrict) {
+        this.types = types;
         this.isStrict = isStrict;
-    }
-
-    /** Returns a printer that throws {@link IllegalArgumentException} for a value that has no form in the mapping. */
-    static MessagePrinter strict(Function<String, @Nullable Descriptor> types) {
-        return new MessagePrinter(types, true);
     }
 
     JsonElement print(Message message) {

@@ -1,5 +1,6 @@
 package io.dsfm.service.text;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.DynamicMessage;
@@ -35,12 +36,14 @@ final class StringForms {
             case "Duration" -> DURATION.matcher(text).matches();
             default -> Scalars.isUnicode(text);
         };
-        if (!isValid) {
-            return null;
-        }
+        return isValid ? withJsonFormat(type, new JsonPrimitive(text)) : null;
+    }
+
+    /** Returns null if {@code JsonFormat} rejects the value. */
+    static @Nullable Message withJsonFormat(Descriptor type, JsonElement json) {
         try {
             DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
-            JsonFormat.parser().merge(new JsonPrimitive(text).toString(), message);
+            JsonFormat.parser().merge(json.toString(), message);
             return message.build();
         } catch (InvalidProtocolBufferException e) {
             return null;

@@ -54,6 +54,14 @@ public final class GeneratedTypes {
         }
     }
 
+    public static void requireType(Descriptor expected, Message message, String role, String method) {
+        String found = message.getDescriptorForType().getFullName();
+        if (!found.equals(expected.getFullName())) {
+            throw new IllegalArgumentException("wrong " + role + " type: method=" + method + ", type=" + found
+                    + ", accepted: " + expected.getFullName());
+        }
+    }
+
     /** Returns the type's default instance, which is a {@link DynamicMessage} if the type has no generated class. */
     public Message prototype(Descriptor type) {
         return prototypes.computeIfAbsent(type, this::find);

@@ -216,7 +216,7 @@ final class JsonMappingTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> JSON.format(message.getDescriptorForType(), message.toByteArray()))
                 .withMessageContaining(problem);
-        assertThat(JsonSyntax.format(new MessagePrinter(name -> null).print(message)))
+        assertThat(JsonSyntax.format(new MessagePrinter(name -> null, false).print(message)))
                 .isEqualTo(shown);
     }
 
