@@ -3,7 +3,6 @@ package io.dsfm.ratis.cli;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm activate}: changes the version of the application that a group runs. */
 @Command(
         name = "activate",
         description = {

@@ -22,7 +22,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm backup}: writes a backup of a running group. */
 @Command(
         name = "backup",
         description = {

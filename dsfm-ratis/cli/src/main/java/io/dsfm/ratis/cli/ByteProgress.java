@@ -40,7 +40,6 @@ final class ByteProgress {
         }
     }
 
-    /** Wraps a stream to count the bytes read from it. */
     InputStream of(InputStream stream) {
         return new FilterInputStream(stream) {
             @Override

@@ -41,7 +41,6 @@ final class ConfigOverrides {
         settings.add(key + "=" + value);
     }
 
-    /** Reads the configuration of one node. */
     NodeConfig read(Path file) throws ConfigException {
         return read(file, true);
     }

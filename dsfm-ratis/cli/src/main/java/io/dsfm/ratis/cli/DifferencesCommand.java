@@ -12,7 +12,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code dsfm differences}: shows how a shadow's outputs differ from those of the active version. */
 @Command(
         name = "differences",
         description = {

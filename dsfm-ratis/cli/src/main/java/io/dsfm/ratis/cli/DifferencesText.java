@@ -24,11 +24,7 @@ final class DifferencesText {
 
     private DifferencesText() {}
 
-    /**
-     * One node's findings.
-     *
-     * @param where the node id, or the directory name in a replay
-     */
+    /** {@code where} is the node id, or the directory name in a replay. */
     record Found(String where, VersionComparison comparison) {
         String title() {
             return comparison.getLater() + ", version " + comparison.getLaterVersion() + ", compared with "

@@ -67,7 +67,6 @@ public final class Dsfm implements Runnable {
         this.input = input;
     }
 
-    /** Runs one command and exits with its exit code. */
     public static void main(String[] arguments) {
         AddressCache.shorten();
         // A node has one certificate, and the JDK would reject a client whose server name contains an underscore.

@@ -22,7 +22,6 @@ final class FailureReport {
 
     private FailureReport() {}
 
-    /** Reports an invalid command line. */
     static int onUsageError(ParameterException failure, String[] arguments) {
         CommandLine command = failure.getCommandLine();
         PrintWriter err = command.getErr();
@@ -32,7 +31,6 @@ final class FailureReport {
         return ExitCode.USAGE.code();
     }
 
-    /** Reports an exception thrown by a command. */
     static int onFailure(Exception failure, CommandLine command, ParseResult parsed) {
         if (failure instanceof OutputException output && output.isBrokenPipe()) {
             return ExitCode.OK.code();

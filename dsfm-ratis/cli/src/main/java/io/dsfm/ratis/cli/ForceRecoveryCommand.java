@@ -12,7 +12,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code dsfm force-recovery}: lets a crashed node vote without hearing from a node that will never return. */
 @Command(
         name = "force-recovery",
         description = {

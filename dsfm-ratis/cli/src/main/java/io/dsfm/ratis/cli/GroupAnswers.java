@@ -23,11 +23,7 @@ final class GroupAnswers {
 
     private GroupAnswers() {}
 
-    /**
-     * Waits for one response.
-     *
-     * @param unanswered the message to use on timeout
-     */
+    /** {@code unanswered} is the message on timeout. */
     static <T> T await(CompletableFuture<T> answer, GroupOptions group, String unanswered) throws Exception {
         long startNanos = System.nanoTime();
         long deadlineNanos = group.left().toNanos();

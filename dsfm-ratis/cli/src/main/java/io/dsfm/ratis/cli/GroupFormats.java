@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupFormats implements AutoCloseable {
 
-    /** The nodes. */
     interface Source extends AutoCloseable {
 
         /** Returns the first answer that suffices, or else all answers; at least one. */

@@ -13,7 +13,6 @@ import java.util.Optional;
  */
 final class GroupLeader {
 
-    /** The pause between retries. */
     static final long PAUSE_MILLIS = 100;
     /** Refusals from a node that is no longer the leader, or not ready yet. */
     private static final List<String> TRANSIENT = List.of("reason=NOT_LEADER", "reason=BUSY");
@@ -64,7 +63,6 @@ final class GroupLeader {
         return Objects.requireNonNull(await(group).value());
     }
 
-    /** Returns the members listed in the leader's status. */
     static List<NodeAddress> members(Status leader) throws CommandException {
         if (leader.getMembersCount() == 0) {
             throw CommandException.failed(

@@ -60,7 +60,6 @@ final class GroupWait {
         }
     }
 
-    /** Sends a request to one node. */
     <T> NodeAnswer<T> ask(NodeAddress node, NodeRequests.Request<T> request) throws ConfigException, CommandException {
         NodeAnswer<T> answer = NodeRequests.ask(node, group, timeout(), request);
         NodeRequests.requirePermitted(List.of(answer));

@@ -46,7 +46,6 @@ public final class JulBridge {
         }
     }
 
-    /** Passes each record to the SLF4J logger of the same name. */
     public static final class Forwarder extends Handler {
 
         private final Formatter parameters = new SimpleFormatter();

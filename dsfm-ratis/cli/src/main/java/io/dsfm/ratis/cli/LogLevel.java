@@ -14,10 +14,8 @@ final class LogLevel {
 
     static final String VARIABLE = "DSFM_LOG_LEVEL";
 
-    /** The variable that sets the level of Ratis's loggers. */
     static final String RATIS_VARIABLE = "DSFM_RATIS_LOG_LEVEL";
 
-    /** The system property that holds the level. */
     private static final String PROPERTY = "dsfm.log.level";
 
     private static final List<String> LEVELS = List.of("DEBUG", "ERROR", "INFO", "OFF", "TRACE", "WARN");

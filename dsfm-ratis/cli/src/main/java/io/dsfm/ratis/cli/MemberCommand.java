@@ -13,7 +13,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm member}: shows and changes the members of a running group. */
 @Command(
         name = "member",
         description = "Lists or changes the members of a running group, one node at a time.",
@@ -34,7 +33,6 @@ final class MemberCommand extends DsfmCommand {
                 + String.join(", ", spec.subcommands().keySet()));
     }
 
-    /** {@code dsfm member list}: shows the members of a group. */
     @Command(
             name = "list",
             description = {
@@ -70,7 +68,6 @@ final class MemberCommand extends DsfmCommand {
         }
     }
 
-    /** {@code dsfm member add}: adds a learner or observer. */
     @Command(
             name = "add",
             description = {
@@ -104,7 +101,6 @@ final class MemberCommand extends DsfmCommand {
         }
     }
 
-    /** {@code dsfm member promote}: promotes a learner to voter. */
     @Command(name = "promote", description = "Promotes a learner to voter, as soon as it has caught up.")
     static final class Promote extends GroupCommand {
 
@@ -119,7 +115,6 @@ final class MemberCommand extends DsfmCommand {
         }
     }
 
-    /** {@code dsfm member set}: changes a member's addresses. */
     @Command(
             name = "set",
             description = {
@@ -155,7 +150,6 @@ final class MemberCommand extends DsfmCommand {
         }
     }
 
-    /** {@code dsfm member remove}: removes a member. */
     @Command(
             name = "remove",
             description = {
@@ -184,7 +178,6 @@ final class MemberCommand extends DsfmCommand {
         }
     }
 
-    /** {@code dsfm member replace}: replaces a member with a new node. */
     @Command(
             name = "replace",
             description = {

@@ -195,7 +195,6 @@ final class MemberSteps {
         return new MemberChange(group, request(MemberAction.REMOVE_MEMBER, node).build(), Objects::isNull).make();
     }
 
-    /** Transfers leadership to the first other voter that can take it. */
     private void transferLeadership(Status leader) throws Exception {
         NodeAddress address = GroupLeader.await(group).address();
         String reason = "there is no other voter";

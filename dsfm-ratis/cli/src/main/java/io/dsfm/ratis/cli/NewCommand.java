@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code dsfm new}: creates a project with a first state machine. */
 @Command(
         name = "new",
         description = {

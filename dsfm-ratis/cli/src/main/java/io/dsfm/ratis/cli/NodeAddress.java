@@ -3,15 +3,9 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.MemberStatus;
 
-/**
- * A node that a command talks to.
- *
- * @param node the node id, or {@link #UNNAMED} until the node has reported it
- * @param address the node's client address
- */
+/** A node's id, which is {@link #UNNAMED} until the node has reported it, and its client address. */
 record NodeAddress(String node, HostPort address) {
 
-    /** The placeholder for an unknown id. */
     static final String UNNAMED = "";
 
     static NodeAddress of(MemberStatus member) {

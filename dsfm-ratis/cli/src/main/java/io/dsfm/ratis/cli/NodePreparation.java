@@ -29,7 +29,6 @@ import org.slf4j.LoggerFactory;
 final class NodePreparation {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodePreparation.class);
-    /** The time limit of a node's warm-up. */
     private static final Duration WARM_UP = Duration.ofSeconds(1);
     /**
      * Shorter than the training of {@code dsfm prepare}, because it competes with the running node.
@@ -44,7 +43,6 @@ final class NodePreparation {
 
     private NodePreparation() {}
 
-    /** Warms up this process before its node starts. */
     static void warmUpFirst(NodeConfig config) throws InterruptedException {
         long startNanos = System.nanoTime();
         BackgroundPreparation.warmUp(

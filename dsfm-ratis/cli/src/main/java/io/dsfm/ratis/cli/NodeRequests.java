@@ -40,12 +40,10 @@ final class NodeRequests {
 
     private NodeRequests() {}
 
-    /** A request to one node. */
     interface Request<T> {
         CompletableFuture<T> send(NodeClient client);
     }
 
-    /** Sends the request to one node. */
     static <T> NodeAnswer<T> ask(NodeAddress node, GroupOptions group, Request<T> request) throws ConfigException {
         return ask(node, group, group.deadline(), request);
     }
@@ -298,7 +296,6 @@ final class NodeRequests {
         }
     }
 
-    /** Fails if any node denied permission. */
     static <T> void requirePermitted(List<NodeAnswer<T>> answers) throws CommandException {
         for (NodeAnswer<T> answer : answers) {
             if (answer.exitCode() == ExitCode.NOT_PERMITTED) {
@@ -307,7 +304,6 @@ final class NodeRequests {
         }
     }
 
-    /** Creates the exception that lists why each node failed. */
     static <T> CommandException noneReachable(List<NodeAnswer<T>> answers) {
         String reasons = answers.stream()
                 .map(answer -> System.lineSeparator() + "  " + answer.address() + ": " + answer.reason())

@@ -31,7 +31,6 @@ final class NodeShutdown implements AutoCloseable {
         this.err = err;
     }
 
-    /** Installs the shutdown hook. */
     static NodeShutdown install(AutoCloseable node, Duration timeout, PrintWriter err) {
         NodeShutdown shutdown = new NodeShutdown(node, timeout, err);
         Runtime.getRuntime().addShutdownHook(shutdown.hook);

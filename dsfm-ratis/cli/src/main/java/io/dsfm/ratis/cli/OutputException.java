@@ -12,11 +12,7 @@ final class OutputException extends RuntimeException {
 
     private final boolean isBrokenPipe;
 
-    /**
-     * Wraps a failed write.
-     *
-     * @param isBrokenPipe whether the reader of a pipe has exited, as in {@code dsfm ... | head}, which is not an error
-     */
+    /** A pipe is broken if its reader has exited, as in {@code dsfm ... | head}, which is not an error. */
     OutputException(IOException cause, boolean isBrokenPipe) {
         super("the output cannot be written: " + cause.getMessage(), cause);
         this.isBrokenPipe = isBrokenPipe;

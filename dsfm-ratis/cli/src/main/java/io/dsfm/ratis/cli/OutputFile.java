@@ -61,7 +61,6 @@ public final class OutputFile implements AutoCloseable {
         return new OutputFile(target, true);
     }
 
-    /** Writes a whole text file in UTF-8. */
     public static void write(Path file, String text) throws IOException {
         try (OutputFile output = open(OutputTarget.of(file))) {
             output.out.write(text.getBytes(StandardCharsets.UTF_8));

@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code dsfm prepare}: creates the CDS archive ahead of a node's first start. */
 @Command(
         name = "prepare",
         description = {

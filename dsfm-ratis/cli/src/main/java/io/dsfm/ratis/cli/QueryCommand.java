@@ -13,7 +13,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm query}: runs a query and prints the answer. */
 @Command(
         name = "query",
         description = {

@@ -27,7 +27,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm recover}: assesses the surviving data of a group that has lost its quorum, and backs it up. */
 @Command(
         name = "recover",
         description = {
@@ -58,7 +57,6 @@ final class RecoverCommand extends DsfmCommand {
             description = "Accept the possible loss, and write a backup of the surviving data to FILE.")
     private @Nullable String target;
 
-    /** A directory with no usable data, and the reason. */
     private record Unusable(Path directory, Exception why) {}
 
     @Override
@@ -116,7 +114,6 @@ final class RecoverCommand extends DsfmCommand {
         }
     }
 
-    /** Reports the directories that an earlier run has marked. */
     private void reportAbandoned(Set<Path> all) {
         for (Path directory : all) {
             if (Files.exists(directory.resolve(AbandonedData.FILE))) {

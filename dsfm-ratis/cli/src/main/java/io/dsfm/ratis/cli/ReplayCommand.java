@@ -39,7 +39,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code dsfm replay}: re-executes a stored log offline. */
 @Command(
         name = "replay",
         description = {
@@ -90,7 +89,6 @@ final class ReplayCommand extends DsfmCommand {
     @Mixin
     private ConfigOverrides overrides;
 
-    /** The options that select the data. */
     private static final class Source {
         @Parameters(paramLabel = "DIRECTORY", description = "A node's data directory, or a copy of one.")
         private @Nullable Path directory;
@@ -102,7 +100,6 @@ final class ReplayCommand extends DsfmCommand {
         private @Nullable Path configFile;
     }
 
-    /** The options that select the variants. */
     private static final class Variants {
         @Option(
                 names = "--variant",

@@ -37,7 +37,6 @@ record ReplayVariants(
 
     private static final String JAR = ".jar";
 
-    /** A provider and the name that selected it. */
     record Named(String name, StateMachineProvider provider) {}
 
     /** Resolves the names, without checking which specification versions they implement. */

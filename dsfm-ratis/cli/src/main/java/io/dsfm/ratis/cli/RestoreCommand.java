@@ -26,7 +26,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code dsfm restore}: creates the data directory of a node in a new group from a backup. */
 @Command(
         name = "restore",
         description = {

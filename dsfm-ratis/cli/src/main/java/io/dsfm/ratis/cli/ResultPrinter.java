@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResultPrinter {
 
-    /** Marks the end of the queue. */
     private static final CompletableFuture<Result> END = new CompletableFuture<>();
 
     private final LinkedBlockingQueue<CompletableFuture<Result>> pending = new LinkedBlockingQueue<>();
@@ -40,7 +39,6 @@ final class ResultPrinter {
         thread.start();
     }
 
-    /** Prints the result once it has arrived and all earlier ones are printed. */
     void add(CompletableFuture<Result> result) {
         pending.add(result);
     }

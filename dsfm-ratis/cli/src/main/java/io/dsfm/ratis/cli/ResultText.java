@@ -23,7 +23,6 @@ record ResultText(Formats formats, boolean json) {
         return json ? json(result, format).toString() : plain(result, format);
     }
 
-    /** Formats the line for an input that failed. */
     String failure(String message) {
         return json
                 ? JsonNodeFactory.instance.objectNode().put("error", message).toString()

@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm snapshot}: makes nodes take a snapshot. */
 @Command(
         name = "snapshot",
         description = {

@@ -26,18 +26,12 @@ final class StandardOutput extends OutputStream {
     private final OutputStream out;
     private final boolean isPipe;
 
-    /**
-     * Wraps {@code out}.
-     *
-     * @param isPipe whether it is known to be a pipe; any failure then counts as a closed pipe, whatever the language
-     *     of the error message
-     */
+    /** With {@code isPipe}, any failure counts as a closed pipe, whatever the language of the error message. */
     StandardOutput(OutputStream out, boolean isPipe) {
         this.out = out;
         this.isPipe = isPipe;
     }
 
-    /** Returns the process's standard output as a byte stream. */
     static OutputStream bytes() {
         return new BufferedOutputStream(
                 new StandardOutput(new FileOutputStream(FileDescriptor.out), isPipe()), BUFFER_BYTES);

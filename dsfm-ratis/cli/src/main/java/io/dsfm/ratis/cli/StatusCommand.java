@@ -13,7 +13,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Option;
 
-/** {@code dsfm status}: shows the status of each node of a group. */
 @Command(
         name = "status",
         description = {

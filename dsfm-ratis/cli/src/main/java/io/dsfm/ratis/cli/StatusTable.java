@@ -23,7 +23,6 @@ final class StatusTable {
 
     private StatusTable() {}
 
-    /** Returns the lines, colored if {@code ansi} is enabled. */
     static List<String> lines(List<NodeAnswer<Status>> answers, Ansi ansi) {
         List<String> lines = new ArrayList<>();
         TextTable nodes = new TextTable(

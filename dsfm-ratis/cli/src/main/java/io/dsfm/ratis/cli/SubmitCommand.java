@@ -19,7 +19,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm submit}: submits inputs and prints their results. */
 @Command(
         name = "submit",
         description = {

@@ -44,7 +44,6 @@ public abstract class SubscriberCommand extends GroupCommand {
         return spec.commandLine().getParseResult().hasMatchedOption("--deadline") ? group.deadline() : null;
     }
 
-    /** Returns the environment variables. */
     protected final Map<String, String> environment() {
         return program().environment();
     }

@@ -24,7 +24,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code dsfm tail}: prints the result stream. */
 @Command(
         name = "tail",
         description = {

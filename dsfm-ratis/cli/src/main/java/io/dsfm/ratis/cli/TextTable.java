@@ -32,7 +32,6 @@ final class TextTable {
         rows.add(Arrays.stream(cells).map(String::valueOf).toArray(String[]::new));
     }
 
-    /** Adds a row whose remaining columns hold {@code filler}. */
     void addPadded(String filler, Object... cells) {
         Object[] row = Arrays.copyOf(cells, headings.length);
         Arrays.fill(row, cells.length, row.length, filler);

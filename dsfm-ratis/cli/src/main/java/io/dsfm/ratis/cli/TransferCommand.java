@@ -5,7 +5,6 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm transfer}: transfers leadership. */
 @Command(name = "transfer", description = "Transfers leadership to a node, and waits until that node leads.")
 final class TransferCommand extends GroupCommand {
 
@@ -51,7 +50,6 @@ final class TransferCommand extends GroupCommand {
                 .orElse(false);
     }
 
-    /** Returns the leader, waiting out an election if necessary. */
     private NodeAddress awaitLeader(List<NodeAnswer<Status>> first) throws Exception {
         return GroupLeader.find(GroupLeader.await(group, first)).orElseThrow().address();
     }

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code dsfm verify}: checks stored data for damage. */
 @Command(
         name = "verify",
         description = {

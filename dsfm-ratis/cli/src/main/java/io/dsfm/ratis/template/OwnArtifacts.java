@@ -23,7 +23,6 @@ final class OwnArtifacts {
 
     private OwnArtifacts() {}
 
-    /** Whether this program runs from the shaded jars. */
     static boolean isShaded() {
         return OwnArtifacts.class.getResource("/io/dsfm/shaded/io/netty/util/Version.class") != null;
     }
@@ -33,7 +32,6 @@ final class OwnArtifacts {
         return text("artifacts/" + module + "pom.xml");
     }
 
-    /** Returns a resource of this package. */
     static String text(String path) throws IOException {
         try (InputStream in = OwnArtifacts.class.getResourceAsStream(path)) {
             if (in == null) {

@@ -36,11 +36,6 @@ final class ProjectRepository {
     /** By artifact id. A parent POM has no jar. */
     private final Map<String, byte[]> jars = new LinkedHashMap<>();
 
-    /**
-     * Collects the artifacts.
-     *
-     * @param ownVersion the version of this program
-     */
     ProjectRepository(Sample sample, String ownVersion) throws IOException {
         this.ownVersion = ownVersion;
         poms.put(API, API_POM.formatted(API, ownVersion));

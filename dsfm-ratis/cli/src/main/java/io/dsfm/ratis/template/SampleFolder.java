@@ -16,16 +16,13 @@ import java.util.Properties;
  *
  * <p>Threading: immutable.
  *
- * @param sample the sample to start from
  * @param application a valid application name
- * @param packageName the Java package of the sources
  * @param home DSFM's installation directory, for the launcher; empty if unknown
  */
 public record SampleFolder(Sample sample, String application, String packageName, String home) {
 
     private static final String INDEX = "files.txt";
 
-    /** The key of DSFM's version in versions.properties. */
     private static final String VERSION = "version";
 
     private static final List<String> COMMON = List.of("pom.xml", "README.md", "dsfm", "gitignore");
@@ -53,7 +50,6 @@ public record SampleFolder(Sample sample, String application, String packageName
         repository.write(folder.resolve("repository"));
     }
 
-    /** Returns the content of each file by its relative path. */
     public Map<String, String> files() throws IOException {
         return files(repository());
     }

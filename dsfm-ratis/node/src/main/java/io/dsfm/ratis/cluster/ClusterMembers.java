@@ -43,7 +43,6 @@ record ClusterMembers(LocalCluster cluster) {
         change(request(MemberAction.REMOVE_MEMBER, node).build(), Optional::isEmpty);
     }
 
-    /** Transfers leadership to the node. */
     void lead(String node) {
         attempt("lead: node=" + node, leader -> leader.getNode().equals(node), client -> client.transfer(node));
     }

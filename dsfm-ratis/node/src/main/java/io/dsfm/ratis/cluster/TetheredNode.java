@@ -21,7 +21,6 @@ final class TetheredNode {
 
     private TetheredNode() {}
 
-    /** Runs {@code dsfm}. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
         InputStream tether = System.in;
         Daemons.start("tether", () -> awaitEnd(tether));

@@ -57,7 +57,6 @@ final class ExchangeAdapter extends ChannelInboundHandlerAdapter {
     private final HttpSite site;
     private final HttpConnections connections;
     private final ArrayDeque<HttpRequest> waiting = new ArrayDeque<>();
-    /** The request being received. */
     private @Nullable HttpRequest arriving;
 
     private int bodyBytes;
@@ -298,7 +297,6 @@ final class ExchangeAdapter extends ChannelInboundHandlerAdapter {
                 && remote.getAddress().isLoopbackAddress();
     }
 
-    /** This connection's subscription to a feed. */
     private record Listener(ChannelHandlerContext context, EventFeed feed) implements Consumer<byte[]> {
 
         @Override

@@ -60,7 +60,6 @@ public final class HttpPort implements AutoCloseable {
         server = SocketTransport.INSTANCE.listen(eventLoop, bind, this::onConnection, "browsers");
     }
 
-    /** Returns the bound address, with the actual port. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.localAddress();
     }

@@ -14,12 +14,10 @@ public record HttpReply(int status, String contentType, byte[] body, Map<String,
 
     private static final String TEXT = "text/plain; charset=utf-8";
 
-    /** Creates a response without extra headers. */
     public HttpReply(int status, String contentType, byte[] body) {
         this(status, contentType, body, Map.of());
     }
 
-    /** Creates a one-line plain text response. */
     public static HttpReply text(int status, String line) {
         return new HttpReply(status, TEXT, (line + "\n").getBytes(UTF_8));
     }

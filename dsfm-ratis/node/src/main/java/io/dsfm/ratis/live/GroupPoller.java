@@ -88,11 +88,7 @@ final class GroupPoller implements EventFeed {
         private final ScheduledExecutorService executor =
                 Executors.newScheduledThreadPool(THREADS, Daemons.named("dsfm-live"));
 
-        /**
-         * A polled node.
-         *
-         * @param task its periodic poll; null for this node
-         */
+        /** {@code task} is the periodic poll; null for this node. */
         private record Watched(NodePoller node, @Nullable Future<?> task) {
 
             void end() {
@@ -108,7 +104,6 @@ final class GroupPoller implements EventFeed {
             repeat(this::publish, FIRST_EVENT_MILLIS);
         }
 
-        /** Starts and stops pollers to match the current members. */
         private void updateMembers(NodeConfig now) {
             Map<NodeConfig.Member, Watched> before = nodes;
             if (List.copyOf(before.keySet()).equals(now.members())) {

@@ -92,7 +92,6 @@ public final class LivePage {
                 .toList();
     }
 
-    /** Returns the URL for an HTTP address. */
     static String address(NodeConfig config, HostPort address) {
         return (config.tls() == null ? "http://" : "https://") + address;
     }

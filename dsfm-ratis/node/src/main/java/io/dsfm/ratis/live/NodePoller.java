@@ -30,12 +30,7 @@ final class NodePoller implements AutoCloseable {
     private boolean isClosed;
     private volatile Answer answer = new Answer(null, "");
 
-    /**
-     * The result of the latest poll.
-     *
-     * @param status the node's status; null if it did not respond
-     * @param reason why it did not respond; empty before the first poll
-     */
+    /** The status is null if the node did not respond. The reason is empty before the first poll. */
     record Answer(@Nullable Status status, String reason) {}
 
     NodePoller(NodeConfig.Member member, String group, @Nullable ClientTls tls) {

@@ -9,7 +9,6 @@ import java.util.List;
 /**
  * A placeholder for a variant that an external command implements.
  *
- * @param variant the variant's name
  * @param model another variant of the same application, which supplies the version and the text format
  */
 record ExternalVariant(String variant, StateMachineProvider model) implements StateMachineProvider {

@@ -25,11 +25,7 @@ public final class PermissionCheck {
 
     private PermissionCheck() {}
 
-    /**
-     * Checks every file in the data directory.
-     *
-     * @throws ConfigException naming the first file that lacks a required permission
-     */
+    /** Fails on the first file in the data directory that lacks a required permission. */
     public static void require(NodeConfig config) throws ConfigException {
         Path[] denied = new Path[1];
         try {

@@ -17,11 +17,7 @@ public final class ProcessorCheck {
 
     private ProcessorCheck() {}
 
-    /**
-     * Checks the configuration before startup.
-     *
-     * @throws ConfigException if {@code threads.idle} is {@code spin} and there are too few cores
-     */
+    /** Fails if {@code threads.idle} is {@code spin} and there are too few cores. */
     public static void check(NodeConfig config) throws ConfigException {
         check(config, Runtime.getRuntime().availableProcessors());
     }

@@ -39,12 +39,7 @@ public final class VariantCheck {
         providers.forEach(this::add);
     }
 
-    /**
-     * The providers of a node's instances, in configuration order.
-     *
-     * @param full the providers of the full instances
-     * @param shadows the providers of the shadows
-     */
+    /** The providers of a node's instances, in configuration order. */
     public record Chosen(List<StateMachineProvider> full, List<StateMachineProvider> shadows) {
 
         /** Returns the application version to start with: the stored data's if it is installed, else the full instances'. */
@@ -118,7 +113,6 @@ public final class VariantCheck {
     /**
      * Finds the providers of the named variants, for existing data.
      *
-     * @param data the identity of the data
      * @param variants the variant names; empty for all variants of the application
      * @param where the source of the names, for messages
      * @param providers the providers on the class path

@@ -96,7 +96,6 @@ public final class SupervisedProcess {
         exitExpected = expected;
     }
 
-    /** Completes when the process has exited. */
     public CompletableFuture<SupervisedProcess> onExit() {
         return process.onExit().thenApply(exited -> this);
     }
@@ -112,7 +111,6 @@ public final class SupervisedProcess {
         process.toHandle().destroyForcibly(); // Process.destroyForcibly would also close the pipes
     }
 
-    /** Sends SIGKILL and waits until the process is gone. */
     public void killAndWait() throws IOException, InterruptedException {
         kill();
         if (!awaitExit(SIGNAL_TIMEOUT)) {

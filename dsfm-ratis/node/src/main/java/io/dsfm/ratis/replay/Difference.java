@@ -12,7 +12,6 @@ public sealed interface Difference {
      * Two variants differ on one input.
      *
      * @param index the index of the entry that contains the input
-     * @param what the aspect in which they differ
      */
     record BetweenVariants(long sequence, long index, ReplayedInput input, Aspect what, Side first, Side second)
             implements Difference {}
@@ -28,7 +27,6 @@ public sealed interface Difference {
     record FromReleased(String variant, long agreedSequence, long sequence, long digest, long releasedDigest)
             implements Difference {}
 
-    /** The aspect in which two variants differ. */
     enum Aspect {
         /** The reply, the events, or the timers scheduled and cancelled. */
         OUTPUT,

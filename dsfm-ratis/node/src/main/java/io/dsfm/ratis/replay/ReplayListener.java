@@ -13,7 +13,6 @@ public interface ReplayListener {
     /** Called after the state is restored and the log is checked, before the first input. */
     void onStart(ReplayStart start);
 
-    /** Receives the state digest at a requested sequence. */
     default void onDigest(DigestPoint point) {}
 
     /** Called after each entry. */

@@ -16,7 +16,6 @@ public record ReplayRange(long from, long to, long every) {
     /** Continue to the end of the log. */
     public static final long END = Long.MAX_VALUE;
 
-    /** Validates the range. */
     public ReplayRange {
         if (from < OLDEST || to < 1 || from > to || every < 1) {
             throw new IllegalArgumentException("invalid replay range: from=" + from + ", to=" + to + ", every=" + every
@@ -29,7 +28,6 @@ public record ReplayRange(long from, long to, long every) {
         return from > 0 ? from - 1 : to;
     }
 
-    /** Whether to report the digest at this sequence. */
     boolean isReported(long sequence) {
         return sequence == to || sequence >= from && sequence <= to && sequence % every == 0;
     }

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes, String caller) {
 
-    /** Whether the input is a timer firing. */
     public boolean isTimer() {
         return bytes == null;
     }

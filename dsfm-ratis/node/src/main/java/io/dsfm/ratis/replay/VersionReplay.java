@@ -41,14 +41,7 @@ public final class VersionReplay {
     private final Map<String, List<String>> newKinds = new LinkedHashMap<>();
     private @Nullable ReplayException failure;
 
-    /**
-     * Creates a replay.
-     *
-     * @param data the stored data, which the caller closes
-     * @param versions the versions to compare; the earlier one wrote the data
-     * @param range the inputs to compare
-     * @param outputBytesMax the maximum output size for one input
-     */
+    /** The caller closes the data, which the earlier version wrote. The output limit is for one input. */
     public VersionReplay(
             StoredData data,
             ComparedVersions versions,
@@ -63,7 +56,6 @@ public final class VersionReplay {
         this.findings = new Findings(versions);
     }
 
-    /** Runs the replay and returns its findings. */
     public Findings run() throws IOException, DamagedDataException, ReplayException {
         ReplayStart start;
         try (VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax)) {

@@ -27,12 +27,7 @@ public final class BackupCheck {
 
     private BackupCheck() {}
 
-    /**
-     * Reads and verifies the whole backup.
-     *
-     * @param file the file name, for messages
-     * @param stream the content, which the caller closes
-     */
+    /** Reads the whole stream, which the caller closes. {@code file} is for messages. */
     public static Findings of(Path file, InputStream stream) throws IOException {
         List<String> parts = new ArrayList<>();
         String subject = "a backup";

@@ -27,11 +27,7 @@ public final class FileCheck {
 
     private FileCheck() {}
 
-    /**
-     * Verifies a file.
-     *
-     * @throws ConfigException if the file is of none of these kinds
-     */
+    /** Throws {@link ConfigException} if the file is of none of these kinds. */
     public static Findings of(Path file) throws IOException, ConfigException {
         if (String.valueOf(file.getFileName()).matches(SNAPSHOT)) {
             return ofSnapshot(file);

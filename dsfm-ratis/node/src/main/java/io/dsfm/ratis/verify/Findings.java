@@ -11,7 +11,6 @@ import java.util.List;
  */
 public record Findings(String subject, List<String> parts, List<Finding> damage) {
 
-    /** Copies the lists. */
     public Findings {
         parts = List.copyOf(parts);
         damage = List.copyOf(damage);

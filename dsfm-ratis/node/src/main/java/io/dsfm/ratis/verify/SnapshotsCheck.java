@@ -13,13 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The result of verifying a node's snapshots.
- *
- * @param intact the number of intact snapshots
- * @param newest the newest intact snapshot, or null
- * @param damaged a description of each damaged snapshot
- */
+/** The result of verifying a node's snapshots. {@code newest} is the newest intact one, or null. */
 record SnapshotsCheck(int intact, @Nullable SnapshotHeader newest, List<String> damaged) {
 
     /** Verifies every snapshot. One that belongs to another group or application counts as damaged. */

@@ -25,7 +25,6 @@ public record Headroom(long limitBytes, long heapMaxBytes, long heapUsedBytes, l
     /** A training JVM, and the second one that it starts on JDK 25 to write the cache. */
     private static final long TRAINING_BYTES = 1L << 30;
 
-    /** Measures this process. */
     public static Headroom ofThisProcess() {
         Runtime runtime = Runtime.getRuntime();
         return new Headroom(

@@ -8,6 +8,5 @@ import java.util.List;
  *
  * @param command the {@code dsfm} arguments that warm up and exit
  * @param load how long the command sends requests
- * @param hasTls whether the command uses TLS
  */
 public record Training(List<String> command, Duration load, boolean hasTls) {}

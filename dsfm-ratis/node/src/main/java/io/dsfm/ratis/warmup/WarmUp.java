@@ -89,7 +89,6 @@ public final class WarmUp {
 
     private record Member(Surroundings surroundings, DsfmNode node) {}
 
-    /** Chooses the group's addresses. */
     interface MemberSource {
         List<NodeConfig.Member> next() throws IOException;
     }

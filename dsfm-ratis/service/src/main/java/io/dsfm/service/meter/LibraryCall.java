@@ -99,7 +99,6 @@ enum LibraryCall {
                 || arguments == 1 && owner.matches("java/.*(List|Map|Set|Deque|Queue|Builder|Buffer|OutputStream)");
     }
 
-    /** How many times a call copies its value. */
     static int factorOf(MethodInsnNode call) {
         return BUFFER.matcher(call.owner).matches() ? Costs.BUFFER_FACTOR : 1;
     }

@@ -34,7 +34,6 @@ public final class Meter {
         this.freeOperations = budget.freeOperations();
     }
 
-    /** Returns the meter of this thread's call. */
     public static @Nullable Meter current() {
         return CURRENT.get();
     }
@@ -85,7 +84,6 @@ public final class Meter {
         }
     }
 
-    /** Counts steps. */
     public static void step(@Nullable Meter meter, long steps) {
         if (meter != null) {
             meter.stepsLeft -= steps;

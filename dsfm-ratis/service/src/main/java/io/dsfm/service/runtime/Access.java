@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Access {
 
-    /** What the service is doing. */
     enum Phase {
         /** The constructor runs, and may only declare tables. */
         CONSTRUCTOR,

@@ -39,7 +39,6 @@ final class Rows implements AutoCloseable {
     private @Nullable Throwable fault;
     private boolean isClosed;
 
-    /** Starts with no rows. */
     Rows(Supplier<Store> stores) {
         this(stores, stores.get(), Map.of(), 0);
     }

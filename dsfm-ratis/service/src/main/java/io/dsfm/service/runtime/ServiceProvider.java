@@ -67,7 +67,6 @@ public final class ServiceProvider implements StateMachineProvider {
         return definition.schema();
     }
 
-    /** The name of the storage engine. */
     public String engine() {
         return engine.name();
     }

@@ -62,7 +62,6 @@ final class SystemTables {
         return increment(ID_KEY);
     }
 
-    /** Stores a timer, and returns its id. */
     long addTimer(String type, byte[] message) {
         TableSlot table = timers.get(type);
         if (table == null) {

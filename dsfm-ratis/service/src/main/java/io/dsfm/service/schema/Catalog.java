@@ -81,7 +81,6 @@ public final class Catalog {
         return decode(encode());
     }
 
-    /** Returns the bytes. */
     public byte[] encode() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -103,11 +102,7 @@ public final class Catalog {
         return bytes.toByteArray();
     }
 
-    /**
-     * Decodes what {@link #encode} returned.
-     *
-     * @throws IllegalArgumentException if the bytes are not a catalog
-     */
+    /** Throws {@link IllegalArgumentException} if the bytes are not a catalog. */
     public static Catalog decode(byte[] bytes) {
         Catalog catalog = new Catalog();
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {

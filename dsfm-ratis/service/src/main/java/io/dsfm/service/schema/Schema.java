@@ -67,7 +67,6 @@ public final class Schema {
         return roots;
     }
 
-    /** Describes a build. */
     public static Schema of(ServiceDescriptor service, List<TableType> tables, List<Descriptor> timers) {
         return new Schema(service, tables, timers, true);
     }
@@ -77,17 +76,14 @@ public final class Schema {
         return method.getOptions().getIdempotencyLevel() == IdempotencyLevel.NO_SIDE_EFFECTS;
     }
 
-    /** The service, with its methods. */
     public ServiceDescriptor service() {
         return service;
     }
 
-    /** The tables that the build declares. */
     public List<TableType> tables() {
         return tables;
     }
 
-    /** Whether the build declares a table with this name. */
     public boolean hasTable(String name) {
         return tables.stream().anyMatch(table -> table.name().equals(name));
     }
@@ -196,11 +192,7 @@ public final class Schema {
         return bytes.toByteArray();
     }
 
-    /**
-     * Decodes what {@link #encode} returned.
-     *
-     * @throws IllegalArgumentException if the bytes are not a schema
-     */
+    /** Throws {@link IllegalArgumentException} if the bytes are not a schema. */
     public static Schema decode(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             int format = in.readUnsignedByte();

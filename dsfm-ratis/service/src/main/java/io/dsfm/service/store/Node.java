@@ -12,7 +12,6 @@ abstract sealed class Node permits Leaf, Branch {
     /** The right part of a node that was split, and the lower bound of its keys. */
     record Split(byte[] separator, Node right) {}
 
-    /** The generation in which this node was created. */
     final long generation;
 
     Node(long generation) {

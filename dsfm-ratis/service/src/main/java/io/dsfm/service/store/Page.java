@@ -16,17 +16,14 @@ public final class Page {
     private final int rowsMax;
     private long sizeBytes;
 
-    /** Creates an empty page. */
     public Page(int rowsMax) {
         this.rowsMax = rowsMax;
     }
 
-    /** Whether the scan should stop. */
     public boolean isFull() {
         return rows.size() / 2 >= rowsMax || sizeBytes >= SIZE_MAX_BYTES;
     }
 
-    /** Appends a row. */
     public void add(byte[] key, byte[] value) {
         rows.add(key);
         rows.add(value);

@@ -85,7 +85,6 @@ final class ServiceDriver implements AutoCloseable {
         return GeneratedTypes.parse(types.prototype(type), bytes);
     }
 
-    /** Executes a command or a query. */
     Reply call(MethodDescriptor method, byte[] bytes, long clientId, String caller) {
         ByteBuffer input = ByteBuffer.wrap(bytes).asReadOnlyBuffer();
         Output output = new Output();

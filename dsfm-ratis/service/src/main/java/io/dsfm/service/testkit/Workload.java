@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Workload {
 
-    /** What the test has configured. */
     record Plan(
             long seed,
             int count,
@@ -40,7 +39,6 @@ final class Workload {
             List<String> allowed,
             List<String> callers) {}
 
-    /** A request that the test has supplied. */
     record Example(MethodDescriptor method, String caller, Message request) {
 
         static Example of(MethodDescriptor method, String caller, byte[] call) {
@@ -86,11 +84,7 @@ final class Workload {
                 driver.machine().service(), ReachableCode.staticFields(driver.provider()), plan.allowed());
     }
 
-    /**
-     * Generates the calls.
-     *
-     * @throws AssertionError if a call changes a field
-     */
+    /** Throws {@link AssertionError} if a call changes a field. */
     static Workload generate(ServiceProvider provider, Plan plan) {
         try (ServiceDriver driver = new ServiceDriver(provider)) {
             Workload workload = new Workload(plan, driver);

@@ -69,7 +69,6 @@ public final class JsonMessages {
         }
     }
 
-    /** Parses any JSON value strictly. */
     public static JsonElement tree(String json) {
         return JsonSyntax.parse(json);
     }

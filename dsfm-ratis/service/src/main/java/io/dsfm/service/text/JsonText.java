@@ -53,7 +53,6 @@ public final class JsonText implements TextFormat {
     private final MessagePrinter printer;
     private final EventNames events;
 
-    /** Creates the format of one build. */
     public JsonText(Schema schema) {
         this.schema = schema;
         this.parser = new MessageParser(schema::message);

@@ -25,7 +25,6 @@ public record Envelope(String name, byte[] body) {
     private static final int BODY_TAG = 2 << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final byte[] EMPTY = {};
 
-    /** Returns the bytes. */
     public byte[] encode() {
         byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
         WireWriter out = new WireWriter(WireWriter.sizeOf(nameBytes) + WireWriter.sizeOf(body));

@@ -19,7 +19,6 @@ public final class GeneratedTypes {
     private final ClassLoader loader;
     private final Map<Descriptor, Message> prototypes = new ConcurrentHashMap<>();
 
-    /** Looks for classes in this loader. */
     public GeneratedTypes(ClassLoader loader) {
         this.loader = loader;
     }
@@ -37,11 +36,7 @@ public final class GeneratedTypes {
         }
     }
 
-    /**
-     * Parses a message of the prototype's type.
-     *
-     * @throws IllegalArgumentException if the bytes are not such a message
-     */
+    /** Throws {@link IllegalArgumentException} if the bytes are not a message of the prototype's type. */
     @SuppressWarnings("unchecked")
     public static <M extends Message> M parse(M prototype, byte[] bytes) {
         try {

@@ -29,17 +29,14 @@ public record Reply(
     private static final int MESSAGE_TAG = 4 << 3 | WIRETYPE_LENGTH_DELIMITED;
     private static final byte[] EMPTY = {};
 
-    /** The reply to a call that succeeded. */
     public static Reply ok(String method, byte[] response) {
         return new Reply(method, response, null, "");
     }
 
-    /** The reply to a call that was rejected. */
     public static Reply rejected(String method, Rejection rejection) {
         return new Reply(method, EMPTY, rejection.code(), Objects.requireNonNull(rejection.getMessage()));
     }
 
-    /** Returns the bytes. */
     public byte[] encode() {
         byte[] name = method.getBytes(StandardCharsets.UTF_8);
         byte[] text = message.isEmpty() ? EMPTY : message.getBytes(StandardCharsets.UTF_8);

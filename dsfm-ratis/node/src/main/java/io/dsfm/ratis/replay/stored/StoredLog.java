@@ -31,7 +31,6 @@ public final class StoredLog implements Closeable {
         this.skips = skips;
     }
 
-    /** Receives the inputs of entries. */
     @FunctionalInterface
     public interface BatchReader {
         /** Called with the inputs of each entry; returns false to stop reading. */
@@ -47,7 +46,6 @@ public final class StoredLog implements Closeable {
         return new StoredLog(OpenSegments.in(directory), skips);
     }
 
-    /** Whether the log has no files. */
     public boolean isEmpty() {
         return segments.isEmpty();
     }
