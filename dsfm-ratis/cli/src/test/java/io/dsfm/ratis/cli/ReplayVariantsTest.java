@@ -2,7 +2,6 @@ package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.directory.DataIdentity;
@@ -44,9 +43,9 @@ final class ReplayVariantsTest {
         assertThat(configured(config, 3)).as("the one that the error names").isEqualTo(OLD);
     }
 
-    private static StateMachineProvider configured(NodeConfig config, int version) throws ConfigException {
+    private static StateMachineProvider configured(NodeConfig config, int version) throws Exception {
         DataIdentity data = new DataIdentity(DataIdentity.CURRENT_FORMAT, "g", "n1", "counter", version, "n1");
-        return new ReplayVariants(data, config, "replay", List.of(OLD, NEXT))
+        return new ReplayVariants(data, config.dataDirectory(), config, "replay", List.of(OLD, NEXT))
                 .configured()
                 .get(0)
                 .provider();
