@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.NodeConfigWriter;
 import io.dsfm.ratis.embedded.EmbeddedNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +63,35 @@ final class TailRequestsTest {
             assertThat(tail("--hex")).contains(GONE);
         } finally {
             nodes.forEach(EmbeddedNode::close);
+        }
+    }
+
+    @Test
+    void printsTheCaller(@TempDir Path directory) throws Exception {
+        NodeConfig.Tls tls =
+                Certificates.in(directory.resolve("tls")).node("ledger", "n0", NodeConfig.ClientCertificates.REQUIRED);
+        var builder = EmbeddedNode.builder()
+                .group("ledger")
+                .node("n0")
+                .dataDirectory(directory.resolve("n0"))
+                .member("n0", address(0), address(1))
+                .set(Map.of("application", "ledger", "variants", "plain", "callers", "on"))
+                .set(Map.of(
+                        "tls.certificate",
+                        tls.certificate().toString(),
+                        "tls.key",
+                        tls.key().toString()))
+                .set(Map.of("tls.trust", tls.trust().toString(), "tls.client-certificates", "required"));
+        try (EmbeddedNode node = builder.start();
+                GroupClient client = GroupClient.connect(
+                        node.clientOptions().deadline(Duration.ofMinutes(2)).build())) {
+            client.submit(new byte[1]).join();
+            Path config = Files.writeString(directory.resolve("n0.yaml"), NodeConfigWriter.format(node.config()));
+
+            CommandRun run = CommandRun.of(
+                    "tail", "--requests", "--hex", "--from=1", "--count=1", "--deadline=2m", "--config=" + config);
+
+            assertThat(run.out()).as(run.err()).contains(" by \"dsfm:ledger/n0\"");
         }
     }
 
