@@ -7,6 +7,8 @@ import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.remote.RemoteMachines;
 import io.dsfm.ratis.template.Sample;
@@ -105,7 +107,18 @@ final class ProcessProtocolPageTest {
     private static InputBatch batch(long index, RandomGenerator random) {
         List<Input> inputs = new ArrayList<>(List.of(new Input.OpenSession(index, 1)));
         for (int i = 1; i <= 20; i++) {
-            inputs.add(new Input.Submit(index, index, i, 0, false, random.nextInt(50), random.nextInt(4) == 0 ? 3 : 8));
+            inputs.add(new Input.Submit(
+                    index,
+                    index,
+                    i,
+                    0,
+                    false,
+                    random.nextInt(50),
+                    random.nextInt(4) == 0 ? 3 : 8,
+                    ReleaseLevel.LOCAL,
+                    Owner.NONE,
+                    null,
+                    ""));
         }
         ByteBuffer bytes = ByteBuffer.allocate(64);
         while (bytes.hasRemaining()) {

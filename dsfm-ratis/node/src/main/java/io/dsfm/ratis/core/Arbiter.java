@@ -275,7 +275,7 @@ public class Arbiter {
         int first = outcomes.firstExcept(instance);
         OutcomeRun other = first < 0 ? null : outcomes.byInstance[first];
         if (other != null && !OutcomeRun.agree(outcome, other, position)) {
-            effects.divergence(DivergenceReport.of(first, other.at(position), instance, outcome.at(position)));
+            effects.divergence(Divergence.of(first, other.at(position), instance, outcome.at(position)));
             setDisputed(outcomes, true);
         }
         if (outcomes.isDisputed) {

@@ -34,12 +34,7 @@ final class ChainHistory {
         last = digest;
     }
 
-    /** Appends an output and returns the digest of that output alone. */
-    long append(long sequence, byte[] output) {
-        return append(sequence, output, output.length);
-    }
-
-    /** Like {@link #append(long, byte[])}, for an output in the first {@code length} bytes of an array. */
+    /** Appends the first {@code length} bytes as an output, and returns the digest of that output alone. */
     long append(long sequence, byte[] output, int length) {
         long digest = Digest64.append(Digest64.EMPTY, output, 0, length);
         last = Digest64.append(last, digest);

@@ -35,31 +35,7 @@ public sealed interface Input {
             Owner owner,
             @Nullable RequestKey key,
             String caller)
-            implements Input {
-
-        /** Creates a request without an owner, a release level or an idempotency key. */
-        public Submit(
-                long clientId,
-                long sessionId,
-                long requestNumber,
-                long acknowledgedThrough,
-                boolean skip,
-                int offset,
-                int length) {
-            this(
-                    clientId,
-                    sessionId,
-                    requestNumber,
-                    acknowledgedThrough,
-                    skip,
-                    offset,
-                    length,
-                    ReleaseLevel.LOCAL,
-                    Owner.NONE,
-                    null,
-                    "");
-        }
-    }
+            implements Input {}
 
     /**
      * Opens a session, or takes over the session of an earlier process with the same client id.

@@ -20,12 +20,10 @@ public record InputBatch(long term, long index, long timestampNanos, boolean nee
                 + inputs.stream().mapToInt(InputBatchCodec::sizeBytes).sum());
         InputBatchCodec.writeHeader(entry, timestampNanos, inputs.size());
         for (Input input : inputs) {
-            InputBatchCodec.write(
-                    entry,
-                    input,
-                    input instanceof Input.Submit submit
-                            ? ByteBuffer.wrap(payloads, submit.offset(), submit.length())
-                            : ByteBuffer.allocate(0));
+            InputBatchCodec.write(entry, input);
+            if (input instanceof Input.Submit submit) {
+                entry.put(payloads, submit.offset(), submit.length());
+            }
         }
         return InputBatchCodec.decode(term, index, entry.array());
     }

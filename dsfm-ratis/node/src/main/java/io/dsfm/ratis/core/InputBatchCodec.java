@@ -105,18 +105,6 @@ public final class InputBatchCodec {
         out.put(FORMAT).putLong(timestampNanos).putInt(inputs);
     }
 
-    /** Appends an input. For a submitted input, the remaining bytes of {@code bytes} are the payload. */
-    public static void write(ByteBuffer out, Input input, ByteBuffer bytes) {
-        if (input instanceof Input.Submit submit && bytes.remaining() != submit.length()) {
-            throw new IllegalArgumentException("input length does not match its payload: length=" + submit.length()
-                    + ", bytes=" + bytes.remaining());
-        }
-        write(out, input);
-        if (input instanceof Input.Submit) {
-            out.put(bytes);
-        }
-    }
-
     /** Appends an input, except for the payload of a submitted one. */
     public static void write(ByteBuffer out, Input input) {
         writeCaller(out, input instanceof Input.Submit submit ? submit.caller() : "");

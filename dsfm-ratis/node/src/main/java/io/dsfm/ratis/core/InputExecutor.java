@@ -216,16 +216,7 @@ final class InputExecutor {
 
     /** Builds the outcome of an executed request whose result is not {@linkplain ResultRun ordinary}. */
     private Outcome executed(InputReader submit, Session session, long inputDigest) {
-        byte[] encoded = output.toByteArray();
-        long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
-        Response response = new Response(
-                submit.requestNumber(),
-                cursor.index(),
-                cursor.sequence(),
-                cursor.timestampNanos(),
-                inputDigest,
-                outputDigest,
-                encoded);
+        Response response = cursor.respond(submit.requestNumber(), inputDigest, output.toByteArray());
         RequestKey key = submit.key();
         if (key != null) {
             keys.add(new KeyRecord(key, response));
@@ -261,11 +252,10 @@ final class InputExecutor {
         if (!sessions.isOpenTo(open.clientId(), open.owner())) {
             return ofOpening(OutcomeKind.FOREIGN_CLIENT, open, 0, 0, 0);
         }
-        Session session =
-                sessions.open(open, cursor.timestampNanos(), settings.get().sessionsMax());
+        int sessionsMax = settings.get().sessionsMax();
+        Session session = sessions.open(open, cursor.timestampNanos(), sessionsMax);
         return session == null
-                ? ofOpening(
-                        OutcomeKind.SESSIONS_FULL, open, 0, 0, settings.get().sessionsMax())
+                ? ofOpening(OutcomeKind.SESSIONS_FULL, open, 0, 0, sessionsMax)
                 : ofOpening(OutcomeKind.SESSION_OPENED, open, session.sessionId, session.lastNumber, 0);
     }
 
@@ -332,15 +322,7 @@ final class InputExecutor {
                 askForWork();
             }
             calls.onExit();
-            long outputDigest = cursor.chain.append(cursor.sequence(), encoded);
-            Response response = new Response(
-                    timer.timerId(),
-                    cursor.index(),
-                    cursor.sequence(),
-                    cursor.timestampNanos(),
-                    0,
-                    outputDigest,
-                    encoded);
+            Response response = cursor.respond(timer.timerId(), 0, encoded);
             listener.onOutcome(ofTimer(OutcomeKind.TIMER_FIRED, timer, response));
         }
     }
@@ -351,19 +333,14 @@ final class InputExecutor {
     }
 
     private Outcome responded(OutcomeKind kind, InputReader submit, Response response) {
-        return outcome(
-                kind,
-                submit.clientId(),
-                submit.sessionId(),
-                submit.requestNumber(),
-                0,
-                0,
-                response,
-                submit.level(),
-                submit.owner());
+        return ofRequest(kind, submit, 0, response);
     }
 
     private Outcome rejected(OutcomeKind kind, InputReader submit, long detail) {
+        return ofRequest(kind, submit, detail, null);
+    }
+
+    private Outcome ofRequest(OutcomeKind kind, InputReader submit, long detail, @Nullable Response response) {
         return outcome(
                 kind,
                 submit.clientId(),
@@ -371,7 +348,7 @@ final class InputExecutor {
                 submit.requestNumber(),
                 detail,
                 0,
-                null,
+                response,
                 submit.level(),
                 submit.owner());
     }

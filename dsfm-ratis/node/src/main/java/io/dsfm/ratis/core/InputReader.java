@@ -166,9 +166,7 @@ public final class InputReader {
             case OPEN_SESSION -> new Input.OpenSession(in.getLong(), in.getLong(), owner);
             case KEEP_ALIVE -> keepAlive(in.getLong(), in.getLong());
             case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
-            case CHANGE_SETTINGS -> readSettings();
-            case CHANGE_KEY_LIMITS -> readKeyLimits(false);
-            case InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readKeyLimits(true);
+            case CHANGE_SETTINGS, CHANGE_KEY_LIMITS, InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readChange(kind);
             case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
             case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong());
             case InputBatchCodec.ACTIVATE_JAR -> new Input.Activate(in.getInt(), in.getInt(), in.getLong());
@@ -186,21 +184,16 @@ public final class InputReader {
                 : new Input.KeepAlive(client, session, owner);
     }
 
-    private Input readSettings() {
+    private Input readChange(byte kind) {
         try {
-            return new Input.ChangeSettings(
-                    new Settings(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt()));
-        } catch (IllegalArgumentException e) {
-            throw damaged(e.getMessage());
-        }
-    }
-
-    private Input readKeyLimits(boolean isCompact) {
-        try {
+            if (kind == CHANGE_SETTINGS) {
+                return new Input.ChangeSettings(
+                        new Settings(in.getLong(), in.getInt(), in.getInt(), in.getInt(), in.getInt()));
+            }
             return new Input.ChangeKeyLimits(
-                    isCompact
-                            ? new KeyLimits(in.getLong(), in.getLong(), in.getLong(), in.getLong(), true)
-                            : new KeyLimits(in.getLong(), in.getLong(), in.getLong()));
+                    kind == CHANGE_KEY_LIMITS
+                            ? new KeyLimits(in.getLong(), in.getLong(), in.getLong())
+                            : new KeyLimits(in.getLong(), in.getLong(), in.getLong(), in.getLong(), true));
         } catch (IllegalArgumentException e) {
             throw damaged(e.getMessage());
         }

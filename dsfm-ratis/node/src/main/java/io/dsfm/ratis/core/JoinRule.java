@@ -214,10 +214,8 @@ public class JoinRule {
             if (hasData[node]) {
                 return null;
             }
-            if (reply == null) {
-                continue;
-            }
-            if (earlier != null && earlier.status == JoinStatus.NEW && earlier.directoryId == reply.directoryId) {
+            boolean wasEmpty = earlier != null && earlier.status == JoinStatus.NEW;
+            if (reply != null && wasEmpty && earlier.directoryId == reply.directoryId) {
                 founders.add(reply.directoryId);
             }
         }

@@ -190,10 +190,8 @@ final class MachineSlot {
     private void announceVersion() {
         try {
             machine.onActiveVersion(version);
-        } catch (MachineLostException e) {
-            throw e;
         } catch (Throwable e) {
-            throw new ExecutionException("the state machine threw in onActiveVersion(" + version + ")", e);
+            throw failure("the state machine threw in onActiveVersion(" + version + ")", e);
         }
     }
 
@@ -254,10 +252,8 @@ final class MachineSlot {
         try {
             machine.execute(context, input, output);
             output.finish();
-        } catch (MachineLostException e) {
-            throw e;
         } catch (Throwable e) {
-            throw new ExecutionException(
+            throw failure(
                     "the state machine threw on an input: " + at(context) + ", clientId=" + context.clientId()
                             + ", input=" + Hex.of(input.clear()),
                     e);
@@ -269,10 +265,8 @@ final class MachineSlot {
         try {
             machine.onTimer(context, timer.timerId(), output);
             return output.end();
-        } catch (MachineLostException e) {
-            throw e;
         } catch (Throwable e) {
-            throw new ExecutionException(
+            throw failure(
                     "the state machine threw on a timer: " + at(context) + ", timerId=" + timer.timerId()
                             + ", deadlineNanos=" + timer.deadlineNanos(),
                     e);
@@ -282,11 +276,13 @@ final class MachineSlot {
     long digest(InputContext context) {
         try {
             return machine.digest();
-        } catch (MachineLostException e) {
-            throw e;
         } catch (Throwable e) {
-            throw new ExecutionException("the state machine threw in digest(): " + at(context), e);
+            throw failure("the state machine threw in digest(): " + at(context), e);
         }
+    }
+
+    private static RuntimeException failure(String message, Throwable thrown) {
+        return thrown instanceof MachineLostException lost ? lost : new ExecutionException(message, thrown);
     }
 
     private static String at(InputContext context) {

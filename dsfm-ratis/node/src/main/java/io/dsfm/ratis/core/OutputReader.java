@@ -19,12 +19,9 @@ public final class OutputReader {
     private final int eventCount;
 
     public OutputReader(byte[] encoded) {
-        ByteBuffer all = ByteBuffer.wrap(encoded);
-        int length = all.getInt();
-        replyBytes = all.slice(all.position(), length);
-        all.position(all.position() + length);
-        eventCount = all.getInt();
-        rest = all;
+        rest = ByteBuffer.wrap(encoded);
+        replyBytes = nextPayload();
+        eventCount = rest.getInt();
     }
 
     /** Returns the length of the prefix that holds the reply and the events, without the timer operations. */
@@ -55,19 +52,23 @@ public final class OutputReader {
     /** Passes the next event to {@code reader}. Call it {@link #eventCount()} times. */
     public void nextEvent(EventReader reader) {
         int type = rest.getInt();
+        reader.onEvent(type, nextPayload());
+    }
+
+    private ByteBuffer nextPayload() {
         int length = rest.getInt();
         ByteBuffer payload = rest.slice(rest.position(), length);
         rest.position(rest.position() + length);
-        reader.onEvent(type, payload);
+        return payload;
     }
 
     /** Passes the timer operations to {@code reader} in order. Call it once, after the last event. */
-    public void timers(TimerReader reader) {
+    public void timers(Output.Timers reader) {
         for (int left = rest.getInt(); left > 0; left--) {
             if (rest.get() == Output.SCHEDULE) {
-                reader.onSchedule(rest.getLong(), rest.getLong());
+                reader.schedule(rest.getLong(), rest.getLong());
             } else {
-                reader.onCancel(rest.getLong());
+                reader.cancel(rest.getLong());
             }
         }
     }
@@ -75,13 +76,6 @@ public final class OutputReader {
     /** Returns the bytes that follow the output. Call it after {@link #timers}. */
     public ByteBuffer trailer() {
         return rest;
-    }
-
-    /** Receives timer operations. */
-    public interface TimerReader {
-        void onSchedule(long timerId, long deadlineNanos);
-
-        void onCancel(long timerId);
     }
 
     /** Receives events. */

@@ -43,7 +43,7 @@ public final class Replica implements AutoCloseable {
      * @param outputBytesMax the maximum output size for one input
      */
     public Replica(StateMachine machine, int outputBytesMax) {
-        this(machine, outputBytesMax, new UndoLog());
+        this(machine, Versions.ANY, Versions.NONE, outputBytesMax, KeyStorage.HEAP);
     }
 
     /**
@@ -55,10 +55,6 @@ public final class Replica implements AutoCloseable {
      */
     public Replica(StateMachine machine, int version, Versions versions, int outputBytesMax, KeyStorage storage) {
         this(new MachineSlot(machine, version, versions), outputBytesMax, new UndoLog(), null, storage);
-    }
-
-    Replica(StateMachine machine, int outputBytesMax, UndoLog undo) {
-        this(new MachineSlot(machine, Versions.ANY, Versions.NONE), outputBytesMax, undo, null, KeyStorage.HEAP);
     }
 
     Replica(StateMachine machine, int outputBytesMax, UndoLog undo, SessionTable sessions) {
@@ -333,19 +329,7 @@ public final class Replica implements AutoCloseable {
         DataInputStream in = new DataInputStream(stream);
         SnapshotFormat format = SnapshotFormat.readFrom(in, slot::jars);
         slot.use(writtenBy);
-        restoreMachine(in, restore(in, format));
-    }
-
-    /**
-     * Replaces the whole replicated state with a snapshot from {@link #writeSnapshot}.
-     *
-     * @throws IOException if the snapshot is malformed or restores to a different digest; the replica is then unusable
-     */
-    public void restoreSnapshot(InputStream stream) throws IOException {
-        restoreSnapshot(version(), stream);
-    }
-
-    private void restoreMachine(DataInputStream in, long expectedDigest) throws IOException {
+        long expectedDigest = restore(in, format);
         slot.machine().restoreSnapshot(in);
         if (in.read() >= 0) {
             throw new IOException("the state machine did not read its whole snapshot: sequence=" + cursor.sequence());
@@ -357,6 +341,15 @@ public final class Replica implements AutoCloseable {
                     + ", sequence=" + cursor.sequence() + ", digest=" + Long.toHexString(restoredDigest) + ", expected="
                     + Long.toHexString(expectedDigest));
         }
+    }
+
+    /**
+     * Replaces the whole replicated state with a snapshot from {@link #writeSnapshot}.
+     *
+     * @throws IOException if the snapshot is malformed or restores to a different digest; the replica is then unusable
+     */
+    public void restoreSnapshot(InputStream stream) throws IOException {
+        restoreSnapshot(version(), stream);
     }
 
     /** Reads a snapshot up to the state machine's part. Returns a closed replica, whose getters work. */

@@ -50,6 +50,12 @@ final class ReplicaCursor implements InputContext {
         clientId = client;
     }
 
+    /** Appends the current input's output to the chain, and returns its response. */
+    Response respond(long number, long inputDigest, byte[] output) {
+        long outputDigest = chain.append(sequence, output, output.length);
+        return new Response(number, index, sequence, timestampNanos, inputDigest, outputDigest, output);
+    }
+
     /** Moves to the next outcome and returns its position. */
     long nextOutcome() {
         return ++position;

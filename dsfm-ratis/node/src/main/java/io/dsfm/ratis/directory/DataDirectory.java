@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -123,17 +122,9 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Runs the checks of {@link #open} that need no writes, so that a node can fail before its warm-up. */
     public static void check(NodeConfig config, int specificationVersion) throws ConfigException, DamagedDataException {
-        Path path = config.dataDirectory();
-        if (!Files.isDirectory(path)) {
-            return;
-        }
         try {
-            AbandonedData.requireNone(path);
-            SupersededData.requireNone(path);
-            if (Files.exists(path.resolve(DataIdentity.FILE))) {
-                requireOwn(config, identity(config, specificationVersion), DataIdentity.read(path));
-            } else {
-                requireUnused(config);
+            if (Files.isDirectory(config.dataDirectory())) {
+                requireUsable(config, identity(config, specificationVersion));
             }
         } catch (IOException e) {
             throw unusable(config, e);
@@ -228,8 +219,7 @@ public final class DataDirectory implements AutoCloseable {
 
     private static boolean tryLock(FileChannel channel) throws IOException {
         try {
-            @Nullable FileLock lock = channel.tryLock();
-            return lock != null;
+            return channel.tryLock() != null;
         } catch (OverlappingFileLockException e) {
             return false; // held within this process
         }
@@ -245,21 +235,27 @@ public final class DataDirectory implements AutoCloseable {
     private static void claim(NodeConfig config, DataIdentity own)
             throws IOException, ConfigException, DamagedDataException {
         Path path = config.dataDirectory();
-        AbandonedData.requireNone(path);
-        SupersededData.requireNone(path);
-        if (Files.exists(path.resolve(DataIdentity.FILE))) {
-            DataIdentity stored = DataIdentity.read(path);
-            requireOwn(config, own, stored);
-            if (stored.members().isEmpty()
-                    || stored.formatVersion() == own.formatVersion()
-                            && !stored.equals(own)
-                            && hasNeverParticipated(path)) {
-                own.write(path);
-            }
-        } else {
-            requireUnused(config);
+        DataIdentity stored = requireUsable(config, own);
+        if (stored == null
+                || stored.members().isEmpty()
+                || stored.formatVersion() == own.formatVersion() && !stored.equals(own) && hasNeverParticipated(path)) {
             own.write(path);
         }
+    }
+
+    /** Returns the stored identity, or null if the directory is unused. */
+    private static @Nullable DataIdentity requireUsable(NodeConfig config, DataIdentity own)
+            throws IOException, ConfigException, DamagedDataException {
+        Path path = config.dataDirectory();
+        AbandonedData.requireNone(path);
+        SupersededData.requireNone(path);
+        if (!Files.exists(path.resolve(DataIdentity.FILE))) {
+            requireUnused(config);
+            return null;
+        }
+        DataIdentity stored = DataIdentity.read(path);
+        requireOwn(config, own, stored);
+        return stored;
     }
 
     /** Whether the node is still waiting to join, so that its members can be corrected. */

@@ -84,16 +84,7 @@ public record DataIdentity(
     public static synchronized void onMembersChanged(Path directory, List<String> voters)
             throws IOException, DamagedDataException {
         DataIdentity stored = read(directory);
-        DataIdentity now = new DataIdentity(
-                CHANGED_MEMBERS_FORMAT,
-                stored.group,
-                stored.node,
-                stored.application,
-                stored.specificationVersion,
-                members(voters));
-        if (!now.equals(stored)) {
-            now.write(directory);
-        }
+        stored.update(directory, CHANGED_MEMBERS_FORMAT, stored.specificationVersion, members(voters));
     }
 
     static String members(List<String> nodes) {
@@ -106,15 +97,13 @@ public record DataIdentity(
     public static synchronized void onVersionChanged(Path directory, int version)
             throws IOException, DamagedDataException {
         DataIdentity stored = read(directory);
-        if (stored.specificationVersion != version) {
-            new DataIdentity(
-                            stored.formatVersion,
-                            stored.group,
-                            stored.node,
-                            stored.application,
-                            version,
-                            stored.members)
-                    .write(directory);
+        stored.update(directory, stored.formatVersion, version, stored.members);
+    }
+
+    private void update(Path directory, int format, int version, String voters) throws IOException {
+        DataIdentity now = new DataIdentity(format, group, node, application, version, voters);
+        if (!now.equals(this)) {
+            now.write(directory);
         }
     }
 

@@ -95,7 +95,7 @@ final class AccessGuard {
     }
 
     /** Returns the frame's correlation id, or null if this kind of frame has none. */
-    private static @Nullable Long correlationId(ClientFrame frame) {
+    static @Nullable Long correlationId(ClientFrame frame) {
         return switch (frame.getKindCase()) {
             case OPEN_SESSION -> frame.getOpenSession().getCorrelationId();
             case QUERY -> frame.getQuery().getCorrelationId();

@@ -66,13 +66,10 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
+        long handshakeNanos = gateway.timeouts().handshake().toNanos();
         switch (gateway.connections().add(this)) {
             case ACCEPTED ->
-                context.executor()
-                        .schedule(
-                                this::onHandshakeTimeout,
-                                gateway.timeouts().handshake().toNanos(),
-                                TimeUnit.NANOSECONDS);
+                context.executor().schedule(this::onHandshakeTimeout, handshakeNanos, TimeUnit.NANOSECONDS);
             case FULL ->
                 goodbye(
                         GoodbyeReason.TOO_MANY_CONNECTIONS,

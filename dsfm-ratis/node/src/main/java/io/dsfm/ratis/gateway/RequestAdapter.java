@@ -5,7 +5,6 @@ import io.dsfm.ratis.access.CallerPolicy;
 import io.dsfm.ratis.proto.Answer;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.KeepAlive;
-import io.dsfm.ratis.proto.MemberChanged;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Noted;
 import io.dsfm.ratis.proto.OpenSession;
@@ -13,7 +12,6 @@ import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SkipReply;
-import io.dsfm.ratis.proto.Transferred;
 import io.netty.buffer.ByteBufAllocator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -71,124 +69,86 @@ final class RequestAdapter {
             case OPEN_SESSION -> onOpenSession(frame.getOpenSession());
             case KEEP_ALIVE -> onKeepAlive(frame.getKeepAlive());
             case QUERY -> onQuery(frame.getQuery());
-            case STATUS -> {
-                long id = frame.getStatus().getCorrelationId();
+            default -> {
+                Long id = AccessGuard.correlationId(frame);
+                return id != null && onCommand(frame, id);
+            }
+        }
+        return true;
+    }
+
+    private boolean onCommand(ClientFrame frame, long id) {
+        NodeFrame.Builder reply = NodeFrame.newBuilder();
+        switch (frame.getKindCase()) {
+            case STATUS ->
                 call(
                         id,
                         frame.getStatus().getBrief() ? node::glance : node::status,
-                        status -> NodeFrame.newBuilder()
-                                .setStatus(status.toBuilder().setCorrelationId(id)));
-            }
-            case SNAPSHOT -> {
-                long id = frame.getSnapshot().getCorrelationId();
+                        status -> reply.setStatus(status.toBuilder().setCorrelationId(id)));
+            case SNAPSHOT ->
                 call(
                         id,
                         () -> reporting(frame, id, node.snapshot()),
-                        taken -> NodeFrame.newBuilder()
-                                .setSnapshotTaken(taken.toBuilder().setCorrelationId(id)));
-            }
-            case BACKUP -> {
-                long id = frame.getBackup().getCorrelationId();
+                        taken -> reply.setSnapshotTaken(taken.toBuilder().setCorrelationId(id)));
+            case BACKUP ->
                 call(
                         id,
                         () -> node.backup(frame.getBackup()),
-                        piece -> NodeFrame.newBuilder()
-                                .setBackupPiece(piece.toBuilder().setCorrelationId(id)));
-            }
-            case DIFFERENCES -> {
-                long id = frame.getDifferences().getCorrelationId();
+                        piece -> reply.setBackupPiece(piece.toBuilder().setCorrelationId(id)));
+            case DIFFERENCES ->
                 call(
                         id,
                         node::differences,
-                        found -> NodeFrame.newBuilder()
-                                .setDifferences(found.toBuilder().setCorrelationId(id)));
-            }
-            case HISTORY -> {
-                long id = frame.getHistory().getCorrelationId();
+                        found -> reply.setDifferences(found.toBuilder().setCorrelationId(id)));
+            case HISTORY ->
                 call(
                         id,
                         () -> node.history(frame.getHistory()),
-                        history -> NodeFrame.newBuilder()
-                                .setHistory(history.toBuilder().setCorrelationId(id)));
-            }
+                        history -> reply.setHistory(history.toBuilder().setCorrelationId(id)));
             case TRY_VERSION -> {
-                long id = frame.getTryVersion().getCorrelationId();
+                var request = frame.getTryVersion();
                 call(
                         id,
-                        () -> reporting(
-                                frame,
-                                id,
-                                node.tryVersion(
-                                        frame.getTryVersion().getVersion(),
-                                        frame.getTryVersion().getKeepStandby())),
-                        tried -> NodeFrame.newBuilder()
-                                .setVersionTried(tried.toBuilder().setCorrelationId(id)));
+                        () -> reporting(frame, id, node.tryVersion(request.getVersion(), request.getKeepStandby())),
+                        tried -> reply.setVersionTried(tried.toBuilder().setCorrelationId(id)));
             }
             case ACTIVATE -> {
-                long id = frame.getActivate().getCorrelationId();
+                var request = frame.getActivate();
                 call(
                         id,
-                        () -> reporting(
-                                frame,
-                                id,
-                                node.activate(
-                                        frame.getActivate().getVersion(),
-                                        frame.getActivate().getJar())),
-                        done -> NodeFrame.newBuilder()
-                                .setActivated(done.toBuilder().setCorrelationId(id)));
+                        () -> reporting(frame, id, node.activate(request.getVersion(), request.getJar())),
+                        done -> reply.setActivated(done.toBuilder().setCorrelationId(id)));
             }
-            case DEPLOY -> {
-                long id = frame.getDeploy().getCorrelationId();
+            case DEPLOY ->
                 call(
                         id,
                         () -> reporting(frame, id, node.deploy(frame.getDeploy(), sink.describeCaller())),
-                        reply -> NodeFrame.newBuilder()
-                                .setDeployReply(reply.toBuilder().setCorrelationId(id)));
-            }
-            case INPUTS -> {
-                long id = frame.getInputs().getCorrelationId();
+                        step -> reply.setDeployReply(step.toBuilder().setCorrelationId(id)));
+            case INPUTS ->
                 call(
                         id,
                         () -> node.inputs(frame.getInputs().getFromIndex()),
-                        page -> NodeFrame.newBuilder()
-                                .setInputs(page.toBuilder().setCorrelationId(id)));
-            }
+                        page -> reply.setInputs(page.toBuilder().setCorrelationId(id)));
             case TRANSFER -> {
-                long id = frame.getTransfer().getCorrelationId();
                 String target = frame.getTransfer().getNode();
-                call(
-                        id,
-                        () -> node.transfer(target),
-                        done -> NodeFrame.newBuilder()
-                                .setTransferred(Transferred.newBuilder()
-                                        .setCorrelationId(id)
-                                        .setNode(target)));
+                reply.getTransferredBuilder().setCorrelationId(id).setNode(target);
+                call(id, () -> node.transfer(target), done -> reply);
             }
             case BOOTSTRAP -> {
                 node.permitBootstrap();
-                noted(frame.getBootstrap().getCorrelationId());
+                noted(id);
             }
             case STOP_NOTICE -> {
                 node.onStopNotice(frame.getStopNotice());
-                noted(frame.getStopNotice().getCorrelationId());
+                noted(id);
             }
             case SKIP -> {
-                long id = frame.getSkip().getCorrelationId();
-                call(
-                        id,
-                        () -> node.skip(frame.getSkip()),
-                        objection -> NodeFrame.newBuilder()
-                                .setSkipReply(SkipReply.newBuilder()
-                                        .setCorrelationId(id)
-                                        .setObjection(objection)));
+                SkipReply.Builder skip = SkipReply.newBuilder().setCorrelationId(id);
+                call(id, () -> node.skip(frame.getSkip()), why -> reply.setSkipReply(skip.setObjection(why)));
             }
             case MEMBER -> {
-                long id = frame.getMember().getCorrelationId();
-                call(
-                        id,
-                        () -> reporting(frame, id, node.changeMember(frame.getMember())),
-                        done -> NodeFrame.newBuilder()
-                                .setMemberChanged(MemberChanged.newBuilder().setCorrelationId(id)));
+                reply.getMemberChangedBuilder().setCorrelationId(id);
+                call(id, () -> reporting(frame, id, node.changeMember(frame.getMember())), done -> reply);
             }
             default -> {
                 return false;

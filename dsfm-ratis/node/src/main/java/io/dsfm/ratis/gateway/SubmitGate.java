@@ -140,10 +140,8 @@ final class SubmitGate {
     private @Nullable Refusal invalid(SubmitReader request) {
         int sizeBytes = request.inputBytes();
         if (sizeBytes > inputBytes) {
-            return refusal(
-                    request,
-                    RefusalReason.TOO_LARGE,
-                    "input too long: sizeBytes=" + sizeBytes + ", accepted: up to " + inputBytes);
+            String detail = "input too long: sizeBytes=" + sizeBytes + ", accepted: up to " + inputBytes;
+            return refusal(request, RefusalReason.TOO_LARGE, detail);
         }
         if (request.requestNumber() <= 0 || request.sessionId() <= 0) {
             return refusal(

@@ -77,12 +77,9 @@ final class Subscriptions implements StreamSink {
             return;
         }
         open.add(id);
+        long creditBytes = bounded(subscribe.getCreditBytes());
         gateway.node()
-                .subscribe(
-                        subscribe.toBuilder()
-                                .setCreditBytes(bounded(subscribe.getCreditBytes()))
-                                .build(),
-                        this);
+                .subscribe(subscribe.toBuilder().setCreditBytes(creditBytes).build(), this);
     }
 
     private void onCredit(StreamCredit credit) {

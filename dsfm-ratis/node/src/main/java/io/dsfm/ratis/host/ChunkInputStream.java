@@ -57,15 +57,12 @@ public final class ChunkInputStream extends InputStream {
     private boolean isExhausted() throws IOException {
         while (!isAtEnd && !message.body().hasRemaining()) {
             link.receive(message);
-            if (message.type() == MessageType.FAILED) {
-                failure = message.readText();
-                isAtEnd = true;
-                return true;
+            switch (message.type()) {
+                case PIECE, END -> {}
+                case FAILED -> failure = message.readText();
+                default -> throw new IOException("unexpected message in a snapshot: type=" + message.type());
             }
-            if (message.type() != MessageType.PIECE && message.type() != MessageType.END) {
-                throw new IOException("unexpected message in a snapshot: type=" + message.type());
-            }
-            isAtEnd = message.type() == MessageType.END;
+            isAtEnd = message.type() != MessageType.PIECE;
         }
         return isAtEnd;
     }

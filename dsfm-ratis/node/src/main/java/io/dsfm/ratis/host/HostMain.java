@@ -12,18 +12,21 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entry point of a host process, which runs one out-of-process instance for a node. Standard input and output carry
  * the protocol, and the process exits when either is closed. The application's {@code System.out} is redirected to
  * standard error.
  *
- * <p>Threading: the main thread runs the state machine; {@link NodeWatchdog} has a separate thread.
+ * <p>Threading: the main thread runs the state machine; {@link #watchNode} has a separate thread.
  */
 public final class HostMain {
 
     private static final int NODE_EXITED = 0;
     private static final int FAILED = 1;
+    private static final long WATCH_NANOS = 100_000_000;
 
     private HostMain() {}
 
@@ -50,7 +53,10 @@ public final class HostMain {
         pipe.receive(message);
         Handshake handshake = Handshake.read(message);
         SharedMemory memory = handshake.memory().isEmpty() ? null : SharedMemory.open(Path.of(handshake.memory()));
-        NodeWatchdog.start(memory);
+        ProcessHandle node = ProcessHandle.current().parent().orElse(null);
+        Thread watchdog = new Thread(() -> watchNode(node, memory), "node-watch");
+        watchdog.setDaemon(true);
+        watchdog.start();
         Link link = memory == null ? pipe : MemoryLink.ofProcess(memory, in, out);
         Host host;
         StateMachineProvider provider;
@@ -84,5 +90,18 @@ public final class HostMain {
         } finally {
             host.close();
         }
+    }
+
+    /** Halts this process when its node exits, even if the state machine hangs. Until then, reports the heap usage. */
+    private static void watchNode(@Nullable ProcessHandle node, @Nullable SharedMemory memory) {
+        Runtime runtime = Runtime.getRuntime();
+        // Watch for reparenting, because an exited node can linger as a zombie.
+        while (node == null || node.equals(ProcessHandle.current().parent().orElse(null))) {
+            if (memory != null) {
+                memory.heap(runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory());
+            }
+            LockSupport.parkNanos(WATCH_NANOS);
+        }
+        runtime.halt(NODE_EXITED);
     }
 }

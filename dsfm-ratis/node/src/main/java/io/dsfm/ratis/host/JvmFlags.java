@@ -99,7 +99,7 @@ public final class JvmFlags {
      */
     public static List<String> archive(List<String> others) {
         String file = System.getProperty(ARCHIVE, "");
-        if (file.isEmpty() || !isComplete(file) || others.stream().anyMatch(JvmFlags::isArchiveFlag)) {
+        if (file.isEmpty() || !isComplete(file) || others.stream().anyMatch(OTHER_ARCHIVE.asMatchPredicate())) {
             return List.of();
         }
         boolean isProfiled = Runtime.version().feature() >= PROFILED_SINCE;
@@ -151,11 +151,6 @@ public final class JvmFlags {
     public static boolean isOfThisArchive(String flag) {
         String file = System.getProperty(ARCHIVE, "");
         return !file.isEmpty() && (flag.equals(AOT_CACHE + file) || flag.equals(SHARED_ARCHIVE + file));
-    }
-
-    /** Whether the flag controls which archive a JVM uses or creates. */
-    private static boolean isArchiveFlag(String flag) {
-        return OTHER_ARCHIVE.matcher(flag).matches();
     }
 
     /** Returns this process's class path with absolute paths, since a child may have another working directory. */

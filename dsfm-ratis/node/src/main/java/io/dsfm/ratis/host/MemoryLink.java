@@ -52,20 +52,13 @@ final class MemoryLink implements Link {
     private volatile boolean isEnded;
 
     private MemoryLink(
-            Ring outgoing,
-            Ring incoming,
-            SleepFlag self,
-            SleepFlag other,
-            InputStream wakes,
-            OutputStream waker,
-            long spinNanos,
-            int lengthMax) {
+            SharedMemory memory, boolean isNode, InputStream wakes, OutputStream waker, long spinNanos, int lengthMax) {
         this.spinNanos = spinNanos;
         this.lengthMax = lengthMax;
-        this.outgoing = outgoing;
-        this.incoming = incoming;
-        this.self = self;
-        this.other = other;
+        this.outgoing = isNode ? memory.toProcess() : memory.toNode();
+        this.incoming = isNode ? memory.toNode() : memory.toProcess();
+        this.self = isNode ? memory.node() : memory.process();
+        this.other = isNode ? memory.process() : memory.node();
         this.wakes = wakes;
         this.waker = waker;
     }
@@ -73,27 +66,11 @@ final class MemoryLink implements Link {
     /** Creates the node's end, which accepts messages of up to {@code lengthMax} bytes. */
     static MemoryLink ofNode(
             SharedMemory memory, InputStream wakes, OutputStream waker, int lengthMax, boolean shouldSpin) {
-        return new MemoryLink(
-                memory.toProcess(),
-                memory.toNode(),
-                memory.node(),
-                memory.process(),
-                wakes,
-                waker,
-                shouldSpin ? NODE_SPIN_NANOS : 0,
-                lengthMax);
+        return new MemoryLink(memory, true, wakes, waker, shouldSpin ? NODE_SPIN_NANOS : 0, lengthMax);
     }
 
     static MemoryLink ofProcess(SharedMemory memory, InputStream wakes, OutputStream waker) {
-        return new MemoryLink(
-                memory.toNode(),
-                memory.toProcess(),
-                memory.process(),
-                memory.node(),
-                wakes,
-                waker,
-                HOST_SPIN_NANOS,
-                Integer.MAX_VALUE);
+        return new MemoryLink(memory, false, wakes, waker, HOST_SPIN_NANOS, Integer.MAX_VALUE);
     }
 
     @Override

@@ -67,10 +67,7 @@ public final class Message {
     /** Appends a count, then each key and value as length-prefixed UTF-8. */
     public Message putPairs(Map<String, String> pairs) {
         putInt(pairs.size());
-        pairs.forEach((name, text) -> {
-            putPrefixedText(name);
-            putPrefixedText(text);
-        });
+        pairs.forEach((name, text) -> putPrefixedText(name).putPrefixedText(text));
         return this;
     }
 
@@ -87,8 +84,7 @@ public final class Message {
     public Map<String, String> readPairs() throws IOException {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (int left = readLength(); left > 0; left--) {
-            String name = readText(readLength());
-            pairs.put(name, readText(readLength()));
+            pairs.put(readPrefixedText(), readPrefixedText());
         }
         return pairs;
     }

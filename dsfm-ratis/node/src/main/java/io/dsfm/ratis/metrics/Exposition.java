@@ -71,11 +71,8 @@ public final class Exposition {
 
     private void add(NodeMetric metric, String labelValue, Metric registered) {
         if (registered instanceof LatencyHistogram histogram) {
-            add(
-                    metric.metricName(),
-                    metric.kind(),
-                    metric.help(),
-                    point(histogram, labels(metric.label(), labelValue)));
+            Labels labels = labels(metric.label(), labelValue);
+            add(metric.metricName(), metric.kind(), metric.help(), point(histogram, labels));
         } else if (registered instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
             add(metric, labelValue, number.doubleValue());
         } else if (registered instanceof Counting counting) {
@@ -99,26 +96,19 @@ public final class Exposition {
 
     /** Adds a summary with the median and 99th percentile of a duration. */
     public void add(NodeMetric metric, String labelValue, long count, long medianNanos, long p99Nanos) {
-        addTimes(
-                metric.metricName(),
-                metric.help(),
-                count,
-                (double) medianNanos,
-                (double) p99Nanos,
-                labels(metric.label(), labelValue));
+        Labels labels = labels(metric.label(), labelValue);
+        addTimes(metric.metricName(), metric.help(), count, (double) medianNanos, (double) p99Nanos, labels);
     }
 
     /** Adds a summary with a count and a total duration. */
     public void addTotal(NodeMetric metric, String labelValue, long count, long nanos) {
+        Labels labels = labels(metric.label(), labelValue);
+        var total = SummaryDataPointSnapshot.builder().count(count).sum(nanos * NANOS);
         add(
                 metric.metricName(),
                 metric.kind(),
                 metric.help(),
-                SummaryDataPointSnapshot.builder()
-                        .count(count)
-                        .sum(nanos * NANOS)
-                        .labels(labels(metric.label(), labelValue))
-                        .build());
+                total.labels(labels).build());
     }
 
     /** Adds a gauge or counter that is not a {@link NodeMetric}. */
@@ -134,25 +124,15 @@ public final class Exposition {
     private void addTimes(String name, String help, long count, double medianNanos, double p99Nanos, Labels labels) {
         Quantiles quantiles =
                 Quantiles.of(new Quantile(0.5, medianNanos * NANOS), new Quantile(0.99, p99Nanos * NANOS));
-        add(
-                name,
-                Kind.SUMMARY,
-                help,
-                SummaryDataPointSnapshot.builder()
-                        .count(count)
-                        .quantiles(quantiles)
-                        .labels(labels)
-                        .build());
+        var times = SummaryDataPointSnapshot.builder().count(count).quantiles(quantiles);
+        add(name, Kind.SUMMARY, help, times.labels(labels).build());
     }
 
     private void add(String name, Kind kind, String help, double value, Labels labels) {
-        add(
-                name,
-                kind,
-                help,
-                kind == Kind.COUNTER
-                        ? new CounterDataPointSnapshot(Math.max(0, value), labels, null, 0)
-                        : new GaugeDataPointSnapshot(value, labels, null));
+        DataPointSnapshot point = kind == Kind.COUNTER
+                ? new CounterDataPointSnapshot(Math.max(0, value), labels, null, 0)
+                : new GaugeDataPointSnapshot(value, labels, null);
+        add(name, kind, help, point);
     }
 
     private void add(String name, Kind kind, String help, DataPointSnapshot point) {
@@ -167,12 +147,9 @@ public final class Exposition {
 
     private static HistogramDataPointSnapshot point(LatencyHistogram histogram, Labels labels) {
         long[] counts = histogram.counts();
-        double[] bounds = Arrays.copyOf(
-                Arrays.stream(LatencyHistogram.boundsNanos())
-                        .mapToDouble(nanos -> nanos / 1e9)
-                        .toArray(),
-                counts.length);
-        bounds[bounds.length - 1] = Double.POSITIVE_INFINITY;
+        long[] nanos = LatencyHistogram.boundsNanos();
+        double[] bounds = new double[counts.length];
+        Arrays.setAll(bounds, i -> i < nanos.length ? nanos[i] / 1e9 : Double.POSITIVE_INFINITY);
         return HistogramDataPointSnapshot.builder()
                 .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, counts))
                 .sum(histogram.sumNanos() * NANOS)

@@ -5,6 +5,7 @@ import com.codahale.metrics.Metric;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.LongStream;
 
 /**
  * A cumulative latency histogram with fixed buckets.
@@ -17,22 +18,13 @@ public final class LatencyHistogram implements Metric, Counting {
     private static final int DECADES = 6;
 
     /** Inclusive upper bounds from 10 µs to 7 s. One more bucket takes everything above. */
-    private static final long[] BOUNDS_NANOS = bounds();
+    private static final long[] BOUNDS_NANOS = LongStream.iterate(1_000, unit -> unit * 10)
+            .limit(DECADES)
+            .flatMap(unit -> Arrays.stream(STEPS).map(step -> step * unit))
+            .toArray();
 
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_NANOS.length + 1);
     private final AtomicLong sumNanos = new AtomicLong();
-
-    private static long[] bounds() {
-        long[] bounds = new long[DECADES * STEPS.length];
-        long unit = 1_000;
-        for (int i = 0; i < bounds.length; i++) {
-            bounds[i] = STEPS[i % STEPS.length] * unit;
-            if (i % STEPS.length == STEPS.length - 1) {
-                unit *= 10;
-            }
-        }
-        return bounds;
-    }
 
     /** Records the same duration {@code times} times. */
     public void record(long nanos, int times) {
@@ -50,9 +42,7 @@ public final class LatencyHistogram implements Metric, Counting {
     /** Returns the count of each bucket. */
     public long[] counts() {
         long[] copy = new long[counts.length()];
-        for (int i = 0; i < copy.length; i++) {
-            copy[i] = counts.get(i);
-        }
+        Arrays.setAll(copy, counts::get);
         return copy;
     }
 

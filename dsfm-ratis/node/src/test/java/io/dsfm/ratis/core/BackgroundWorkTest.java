@@ -33,7 +33,10 @@ class BackgroundWorkTest {
 
     @Test
     void takesOneStepPerEntryBesideTheDueTimers() {
-        execute(0, new Input.OpenSession(1, 1), new Input.Submit(1, 1, 1, 0, false, 0, 0));
+        execute(
+                0,
+                new Input.OpenSession(1, 1),
+                new Input.Submit(1, 1, 1, 0, false, 0, 0, ReleaseLevel.LOCAL, Owner.NONE, null, ""));
         assertThat(execute(0, FIRE)).containsExactly(STEP, 7L);
         assertThat(execute(0, FIRE)).containsExactly(STEP);
         assertThat(execute(0, FIRE)).isEmpty();

@@ -15,7 +15,7 @@ final class ChainHistoryTest {
 
     private void append(int from, int through) {
         for (int sequence = from; sequence <= through; sequence++) {
-            chain.append(sequence, ByteBuffer.allocate(4).putInt(sequence).array());
+            chain.append(sequence, ByteBuffer.allocate(4).putInt(sequence).array(), 4);
             digests[sequence] = chain.last();
         }
     }
@@ -73,7 +73,8 @@ final class ChainHistoryTest {
         for (int sequence = 1; sequence <= 20; sequence++) {
             other.append(
                     sequence,
-                    ByteBuffer.allocate(4).putInt(sequence == 7 ? 70 : sequence).array());
+                    ByteBuffer.allocate(4).putInt(sequence == 7 ? 70 : sequence).array(),
+                    4);
             assertThat(other.last() == digests[sequence]).isEqualTo(sequence < 7);
         }
     }

@@ -42,7 +42,7 @@ final class InputBatchCodecTest {
     @Test
     void theFormatDoesNotChangeSilently() {
         List<Input> inputs = List.of(
-                new Input.Submit(1, 2, 3, 4, true, 0, 2),
+                new Input.Submit(1, 2, 3, 4, true, 0, 2, ReleaseLevel.LOCAL, Owner.NONE, null, ""),
                 new Input.OpenSession(5, 6),
                 new Input.KeepAlive(7, 8, Owner.NONE),
                 new Input.FireTimers(9),
@@ -218,13 +218,13 @@ final class InputBatchCodecTest {
 
     private static byte[] busyEntry() {
         List<Input> inputs = List.of(
-                new Input.Submit(1, 2, 3, 4, false, 0, 5),
+                new Input.Submit(1, 2, 3, 4, false, 0, 5, ReleaseLevel.LOCAL, Owner.NONE, null, ""),
                 new Input.OpenSession(5, 6, new Owner(1, 2)),
                 new Input.ChangeSettings(Settings.INITIAL),
                 new Input.KeepAlive(7, 8, Owner.NONE),
                 new Input.Checkpoint(15, 16),
                 new Input.FireTimers(9),
-                new Input.Submit(1, 2, 4, 4, true, 0, 0));
+                new Input.Submit(1, 2, 4, 4, true, 0, 0, ReleaseLevel.LOCAL, Owner.NONE, null, ""));
         return encode(17, inputs, new byte[5]);
     }
 
@@ -237,7 +237,8 @@ final class InputBatchCodecTest {
             ByteBuffer bytes = input instanceof Input.Submit submit
                     ? ByteBuffer.wrap(payload, submit.offset(), submit.length())
                     : ByteBuffer.allocate(0);
-            InputBatchCodec.write(out, input, bytes);
+            InputBatchCodec.write(out, input);
+            out.put(bytes);
         }
         assertThat(out.remaining()).isZero();
         return out.array();
@@ -301,7 +302,10 @@ final class InputBatchCodecTest {
     @Test
     void aCallerStandsFirstAndAppliesToOneInput() {
         Input named = new Input.Submit(1, 2, 3, 4, false, 0, 0, ReleaseLevel.LOCAL, new Owner(8, 9), null, "zoë");
-        byte[] bytes = encode(17, List.of(named, new Input.Submit(1, 2, 4, 0, false, 0, 0)), new byte[0]);
+        byte[] bytes = encode(
+                17,
+                List.of(named, new Input.Submit(1, 2, 4, 0, false, 0, 0, ReleaseLevel.LOCAL, Owner.NONE, null, "")),
+                new byte[0]);
 
         assertThat(java.util.HexFormat.of().formatHex(bytes))
                 .startsWith("01" + "0000000000000011" + "00000002" + "0c" + "0004" + "7a6fc3ab" + "07");

@@ -228,7 +228,8 @@ final class RevertTest {
                 throw new AssertionError("recorded while nothing is marked");
             }
         };
-        Driver driver = new Driver(new Replica(new RevertibleCounters(), Driver.OUTPUT_BYTES_MAX, undo));
+        Driver driver = new Driver(
+                new Replica(new RevertibleCounters(), Driver.OUTPUT_BYTES_MAX, undo, new SessionTable(undo)));
         RandomLog log = new RandomLog(new Random(1));
         for (int i = 0; i < 300; i++) {
             driver.execute(log.next().batch());

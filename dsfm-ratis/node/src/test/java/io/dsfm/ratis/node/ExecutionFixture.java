@@ -8,6 +8,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Settings;
@@ -152,7 +153,12 @@ abstract class ExecutionFixture {
     final void submit(long term, long index, long number) throws IOException {
         byte[] bytes = LedgerMachine.input("input");
         add(InputBatch.of(
-                term, index, index, List.of(new Input.Submit(CLIENT, 1, number, 0, false, 0, bytes.length)), bytes));
+                term,
+                index,
+                index,
+                List.of(new Input.Submit(
+                        CLIENT, 1, number, 0, false, 0, bytes.length, ReleaseLevel.LOCAL, Owner.NONE, null, "")),
+                bytes));
     }
 
     final void add(InputBatch batch) throws IOException {

@@ -8,6 +8,8 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
@@ -240,7 +242,8 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
         Replica other = new Replica(PLAIN.create(), 1 << 10);
         other.execute(log.entries.get(1L), outcome -> {});
         byte[] payload = LedgerMachine.input(input);
-        Input submit = new Input.Submit(CLIENT, 1, 1, 0, false, 0, payload.length);
+        Input submit =
+                new Input.Submit(CLIENT, 1, 1, 0, false, 0, payload.length, ReleaseLevel.LOCAL, Owner.NONE, null, "");
         other.execute(InputBatch.of(1, 2, 2, List.of(submit), payload), outcome -> {});
         AtomicBoolean isRejected = new AtomicBoolean();
         snapshots.fetch(new SnapshotSource() {

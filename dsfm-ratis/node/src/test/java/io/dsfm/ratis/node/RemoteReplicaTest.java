@@ -253,7 +253,8 @@ final class RemoteReplicaTest {
     }
 
     private static Input submit(long client, long session, long number, int offset, int length) {
-        return new Input.Submit(client, session, number, 0, false, offset, length);
+        return new Input.Submit(
+                client, session, number, 0, false, offset, length, ReleaseLevel.LOCAL, Owner.NONE, null, "");
     }
 
     private InputBatch one(String text) {
@@ -316,7 +317,11 @@ final class RemoteReplicaTest {
                             0,
                             random.nextInt(20) == 0,
                             0,
-                            random.nextInt(4) == 0 ? 7 : random.nextInt(6)));
+                            random.nextInt(4) == 0 ? 7 : random.nextInt(6),
+                            ReleaseLevel.LOCAL,
+                            Owner.NONE,
+                            null,
+                            ""));
             }
         }
         return inputs;

@@ -8,6 +8,8 @@ import io.dsfm.ratis.core.FallbackPoll;
 import io.dsfm.ratis.core.FallbackVerdict;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.node.release.FallbackPeers;
 import java.time.Duration;
 import java.util.List;
@@ -37,7 +39,13 @@ final class UndecidedFallbackTest extends ExecutionFixture implements FallbackPe
         execution.release().fallbacks().connect(this);
         openSession();
         byte[] bytes = LedgerMachine.input("fail");
-        add(InputBatch.of(1, 2, 2, List.of(new Input.Submit(CLIENT, 1, 1, 0, false, 0, bytes.length)), bytes));
+        add(InputBatch.of(
+                1,
+                2,
+                2,
+                List.of(new Input.Submit(
+                        CLIENT, 1, 1, 0, false, 0, bytes.length, ReleaseLevel.LOCAL, Owner.NONE, null, "")),
+                bytes));
         submit(1, 3, 2);
         awaitExecuted(3);
     }

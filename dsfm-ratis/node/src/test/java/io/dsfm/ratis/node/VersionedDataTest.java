@@ -89,7 +89,8 @@ final class VersionedDataTest extends VersionedGroup {
                 boolean hasBytes = input instanceof Input.Submit;
                 int offset = hasBytes ? ((Input.Submit) input).offset() : 0;
                 int length = hasBytes ? ((Input.Submit) input).length() : 0;
-                InputBatchCodec.write(left, input, ByteBuffer.wrap(batch.bytes(), offset, length));
+                InputBatchCodec.write(left, input);
+                left.put(batch.bytes(), offset, length);
             }
             writer.entry(new BackupEntry(entry.term(), entry.index(), Arrays.copyOf(left.array(), left.position())));
         }

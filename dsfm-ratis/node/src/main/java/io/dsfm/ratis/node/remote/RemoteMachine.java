@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.remote;
 
 import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.Output;
 import io.dsfm.ratis.core.OutputReader;
 import io.dsfm.ratis.core.PipelinedMachine;
 import io.dsfm.ratis.host.ChunkInputStream;
@@ -198,14 +199,14 @@ class RemoteMachine implements PipelinedMachine {
         for (int i = 0; i < reader.eventCount(); i++) {
             reader.nextEvent((type, event) -> outputs.event(type, encoded, event.arrayOffset(), event.remaining()));
         }
-        reader.timers(new OutputReader.TimerReader() {
+        reader.timers(new Output.Timers() {
             @Override
-            public void onSchedule(long timerId, long deadlineNanos) {
+            public void schedule(long timerId, long deadlineNanos) {
                 outputs.scheduleTimer(timerId, deadlineNanos);
             }
 
             @Override
-            public void onCancel(long timerId) {
+            public void cancel(long timerId) {
                 outputs.cancelTimer(timerId);
             }
         });

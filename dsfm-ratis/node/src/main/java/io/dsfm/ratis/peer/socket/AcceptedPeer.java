@@ -17,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,7 +39,7 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
     private final PeerReceiver receiver;
     private final @Nullable NodeTls tls;
     private final RateLimitedWarning warning;
-    private final BiConsumer<Hello, AcceptedPeer> onWelcome;
+    private final BiConsumer<Hello, SendQueue> onWelcome;
     /** Null until the handshake succeeds. */
     private volatile @Nullable SendQueue out;
 
@@ -54,7 +53,7 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
             PeerReceiver receiver,
             @Nullable NodeTls tls,
             RateLimitedWarning warning,
-            BiConsumer<Hello, AcceptedPeer> onWelcome) {
+            BiConsumer<Hello, SendQueue> onWelcome) {
         this.check = check;
         this.receiver = receiver;
         this.tls = tls;
@@ -64,15 +63,7 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        context.executor()
-                .schedule(
-                        () -> {
-                            if (from == null) {
-                                context.close();
-                            }
-                        },
-                        Frame.HANDSHAKE_MILLIS,
-                        TimeUnit.MILLISECONDS);
+        Frame.limitHandshake(context, () -> from != null);
     }
 
     @Override
@@ -108,31 +99,12 @@ final class AcceptedPeer extends SimpleChannelInboundHandler<ByteBuf> {
         channel.pipeline().replace(HelloDecoder.class, "frames", Frame.decoder(Frame.LENGTH_MAX));
         channel.pipeline().addBefore("frames", "keepalive", new KeepAliveHandler());
         out = new SendQueue(channel);
-        onWelcome.accept(hello, this);
+        onWelcome.accept(hello, out);
         Frame.send(channel, Frame.WELCOME, 0, 0, new byte[0]); // precedes any message queued by other threads
     }
 
-    /** The connection. Valid only after the handshake. */
-    Channel channel() {
-        return queue().channel();
-    }
-
-    /** Sends a one-way message to the peer. Valid only after the handshake. */
-    void tell(PeerMessage message, byte[] body) {
-        queue().send(Frame.TELL, message.code(), 0, body);
-    }
-
-    /** Runs {@code replies} and sends what it completes in one write. Valid only after the handshake. */
-    void replyTogether(Runnable replies) {
-        queue().sendTogether(replies);
-    }
-
-    private SendQueue queue() {
-        return Objects.requireNonNull(out, "handshake not complete");
-    }
-
     private void answer(String node, PeerMessage message, long correlationId, ByteBuffer body) {
-        SendQueue back = queue();
+        SendQueue back = Objects.requireNonNull(out, "handshake not complete");
         receiver.onAsk(node, message, body).whenComplete((reply, failure) -> {
             if (failure == null) {
                 back.send(Frame.REPLY, message.code(), correlationId, reply);

@@ -5,8 +5,11 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The frame format between nodes, big-endian: length of the remainder (4 bytes), kind (1), message type (1),
@@ -94,5 +97,15 @@ final class Frame {
 
     static LengthFieldBasedFrameDecoder decoder(int lengthMax) {
         return new LengthFieldBasedFrameDecoder(lengthMax, 0, 4, 0, 4);
+    }
+
+    /** Closes a new connection unless its handshake completes in time. */
+    static void limitHandshake(ChannelHandlerContext context, BooleanSupplier isComplete) {
+        Runnable check = () -> {
+            if (!isComplete.getAsBoolean()) {
+                context.close();
+            }
+        };
+        context.executor().schedule(check, HANDSHAKE_MILLIS, TimeUnit.MILLISECONDS);
     }
 }

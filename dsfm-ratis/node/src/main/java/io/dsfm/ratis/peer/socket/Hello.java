@@ -48,23 +48,16 @@ record Hello(
     private static final int MAGIC = 0x44534650; // "DSFP"
     private static final ProtocolRange VERSIONS = new ProtocolRange(1, 1);
 
-    /** The hello of a node that does not support membership changes. */
-    Hello(
-            String group,
-            String from,
-            String to,
-            String membersDigest,
-            String application,
-            int specificationVersion,
-            long identity) {
+    /** The hello of a node that sends no {@link Introduction}. */
+    Hello(String group, String from, String to, String membersDigest) {
         this(
                 group,
                 from,
                 to,
                 membersDigest,
-                application,
-                specificationVersion,
-                identity,
+                UNKNOWN,
+                0,
+                Introduction.NONE,
                 false,
                 ClientAddresses.UNKNOWN,
                 Claim.IMPLIED,
@@ -72,24 +65,20 @@ record Hello(
                 UNKNOWN);
     }
 
-    /** The hello of a node that sends no {@link Introduction}. */
-    Hello(String group, String from, String to, String membersDigest) {
-        this(group, from, to, membersDigest, UNKNOWN, 0, Introduction.NONE);
-    }
-
-    Hello with(ClientAddresses own, String ownSecret) {
+    /** Completes a hello with what this node declares. */
+    Hello with(Introduction self, ClientAddresses own, String ownSecret) {
         return new Hello(
                 group,
                 from,
                 to,
                 membersDigest,
-                application,
-                specificationVersion,
-                identity,
-                knowsChanges,
+                self.application(),
+                self.specificationVersion().getAsInt(),
+                self.identity().getAsLong(),
+                true,
                 own,
-                claim,
-                keysVersion,
+                self.claims().claimOn(to),
+                PeerNetwork.KEYS_VERSION,
                 ownSecret);
     }
 

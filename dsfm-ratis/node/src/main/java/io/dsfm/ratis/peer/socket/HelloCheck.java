@@ -1,7 +1,7 @@
 package io.dsfm.ratis.peer.socket;
 
+import io.dsfm.ratis.peer.ClientAddresses;
 import io.dsfm.ratis.peer.Introduction;
-import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.peer.PeerReceiver;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -33,7 +33,8 @@ record HelloCheck(
 
     /** Throws an exception with the reason if the nodes are incompatible. */
     void require(Hello received) throws IOException {
-        Hello own = hello(new Hello(group, self, received.from(), membersDigest), introduction.get());
+        Hello own = new Hello(group, self, received.from(), membersDigest)
+                .with(introduction.get(), ClientAddresses.UNKNOWN, Hello.UNKNOWN);
         if (!received.group().equals(own.group()) || !received.to().equals(own.from())) {
             throw new IOException("wrong group or node; 'members' must be the same in every node's configuration:"
                     + " found group=" + received.group() + ", from=" + received.from() + ", to=" + received.to()
@@ -71,22 +72,5 @@ record HelloCheck(
 
     private static String application(Hello hello) {
         return "application " + hello.application() + " with specification version " + hello.specificationVersion();
-    }
-
-    /** Completes a hello with this node's introduction. */
-    static Hello hello(Hello address, Introduction self) {
-        return new Hello(
-                address.group(),
-                address.from(),
-                address.to(),
-                address.membersDigest(),
-                self.application(),
-                self.specificationVersion().getAsInt(),
-                self.identity().getAsLong(),
-                true,
-                address.addresses(),
-                self.claims().claimOn(address.to()),
-                PeerNetwork.KEYS_VERSION,
-                address.secret());
     }
 }

@@ -213,10 +213,7 @@ final class PeerLink {
                         if (tls != null) {
                             connected.pipeline().addLast(tls.connecting(connected.alloc()));
                         }
-                        connected
-                                .pipeline()
-                                .addLast(Frame.decoder(Frame.LENGTH_MAX))
-                                .addLast(new Handler());
+                        connected.pipeline().addLast(Frame.decoder(Frame.LENGTH_MAX), new Handler());
                     }
                 })
                 .connect(target);
@@ -226,7 +223,9 @@ final class PeerLink {
         }
         connecting.addListener(done -> {
             if (!done.isSuccess()) {
-                if (wasUp && connecting.cause() instanceof ConnectException refused && isRefused(refused)) {
+                boolean isRefused =
+                        done.cause() instanceof ConnectException && !(done.cause() instanceof ConnectTimeoutException);
+                if (wasUp && isRefused) {
                     wasUp = false; // report only once
                     // The peer will not be back soon, and the failover needs the CPU.
                     retryMillis = RETRY_MILLIS_MAX;
@@ -235,11 +234,6 @@ final class PeerLink {
                 connectLater();
             }
         });
-    }
-
-    /** Whether the connection was refused, as opposed to timing out. */
-    private static boolean isRefused(ConnectException failure) {
-        return !(failure instanceof ConnectTimeoutException);
     }
 
     private void connectLater() {
@@ -285,15 +279,7 @@ final class PeerLink {
             if (tls == null) {
                 sayHello(context);
             }
-            context.executor()
-                    .schedule(
-                            () -> {
-                                if (!isUp(context.channel())) {
-                                    context.close();
-                                }
-                            },
-                            Frame.HANDSHAKE_MILLIS,
-                            TimeUnit.MILLISECONDS);
+            Frame.limitHandshake(context, () -> isUp(context.channel()));
         }
 
         private void sayHello(ChannelHandlerContext context) {

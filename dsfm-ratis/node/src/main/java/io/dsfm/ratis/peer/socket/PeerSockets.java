@@ -25,14 +25,12 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,6 +38,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,17 +71,13 @@ public final class PeerSockets implements PeerNetwork {
 
     private volatile Introduction introduction = Introduction.UNKNOWN;
     private volatile ClientAddresses own = ClientAddresses.UNKNOWN;
-    private final Map<String, ClientAddresses> declared = new ConcurrentHashMap<>();
-    private final Set<String> introduced = ConcurrentHashMap.newKeySet();
     /**
      * Each peer's newest inbound connection, if the peer accepts messages on it. Includes peers not yet known as
      * members.
      */
-    private final Map<String, AcceptedPeer> connected = new ConcurrentHashMap<>();
-    /** Whether each peer supports membership changes, according to its hello. */
-    private final Map<String, Boolean> supportsChanges = new ConcurrentHashMap<>();
-    /** Whether each peer supports idempotency keys, according to its hello. */
-    private final Map<String, Integer> keysVersions = new ConcurrentHashMap<>();
+    private final Map<String, SendQueue> connected = new ConcurrentHashMap<>();
+    /** Each peer's last accepted hello. */
+    private final Map<String, Hello> hellos = new ConcurrentHashMap<>();
 
     private final String secret = UUID.randomUUID().toString();
     private final Map<String, byte[]> secrets = new ConcurrentHashMap<>();
@@ -120,14 +115,8 @@ public final class PeerSockets implements PeerNetwork {
     }
 
     private PeerLink link(String node, List<InetSocketAddress> addresses) {
-        return new PeerLink(
-                node,
-                () -> HelloCheck.hello(new Hello(group, self, node, membersDigest).with(own, secret), introduction),
-                addresses,
-                eventLoops,
-                answerTimeoutNanos,
-                tls,
-                warning);
+        Supplier<Hello> hello = () -> new Hello(group, self, node, membersDigest).with(introduction, own, secret);
+        return new PeerLink(node, hello, addresses, eventLoops, answerTimeoutNanos, tls, warning);
     }
 
     /** Also stops comparing member digests: the log now defines the members, so configuration files may differ. */
@@ -167,40 +156,38 @@ public final class PeerSockets implements PeerNetwork {
 
     @Override
     public ClientAddresses clientAddresses(String node) {
-        return node.equals(self) ? own : declared.getOrDefault(node, ClientAddresses.UNKNOWN);
+        return node.equals(self) ? own : helloOf(node).map(Hello::addresses).orElse(ClientAddresses.UNKNOWN);
     }
 
-    private void onWelcome(Hello hello, AcceptedPeer peer) {
+    private void onWelcome(Hello hello, SendQueue peer) {
         String from = hello.from();
-        supportsChanges.put(from, hello.knowsChanges());
-        keysVersions.put(from, hello.keysVersion());
+        hellos.put(from, hello);
         secrets.put(from, hello.secret().getBytes(UTF_8));
-        declared.put(from, hello.addresses());
         firstCallers.onWelcome(peer.channel());
         if (hello.knowsChanges()) {
             connected.put(from, peer);
             peer.channel().closeFuture().addListener(closed -> connected.remove(from, peer));
         }
-        if (hello.application().equals(Hello.UNKNOWN)) {
-            introduced.remove(hello.from());
-        } else {
-            introduced.add(hello.from());
-        }
+    }
+
+    private Optional<Hello> helloOf(String node) {
+        return Optional.ofNullable(hellos.get(node));
     }
 
     @Override
     public boolean isIntroduced(String node) {
-        return introduced.contains(node);
+        Hello hello = hellos.get(node);
+        return hello != null && !hello.application().equals(Hello.UNKNOWN);
     }
 
     @Override
     public Optional<Boolean> knowsChanges(String node) {
-        return Optional.ofNullable(supportsChanges.get(node));
+        return helloOf(node).map(Hello::knowsChanges);
     }
 
     @Override
     public Optional<Integer> keysVersion(String node) {
-        return Optional.ofNullable(keysVersions.get(node));
+        return helloOf(node).map(Hello::keysVersion);
     }
 
     @Override
@@ -266,7 +253,7 @@ public final class PeerSockets implements PeerNetwork {
 
     private static ByteBuf needsTls(ChannelHandlerContext context) {
         String text = "plaintext connection to a node that requires TLS; " + NodeTls.ALL_OR_NONE;
-        return Frame.encode(context.alloc(), Frame.FAILURE, 0, 0, text.getBytes(StandardCharsets.UTF_8));
+        return Frame.encode(context.alloc(), Frame.FAILURE, 0, 0, text.getBytes(UTF_8));
     }
 
     @Override
@@ -291,29 +278,29 @@ public final class PeerSockets implements PeerNetwork {
             return;
         }
         // This also reaches a node that has moved, whose new address cannot be recorded until there is a leader.
-        AcceptedPeer back = connected.get(node);
+        SendQueue back = connected.get(node);
         if (back != null) {
-            back.tell(message, body);
+            back.send(Frame.TELL, message.code(), 0, body);
         }
     }
 
     @Override
     public void tellBack(String node, PeerMessage message, byte[] body) {
-        AcceptedPeer back = connected.get(node);
+        SendQueue back = connected.get(node);
         if (back == null) {
             tell(node, message, body);
         } else {
-            back.tell(message, body);
+            back.send(Frame.TELL, message.code(), 0, body);
         }
     }
 
     @Override
     public void replyTogether(String node, Runnable replies) {
-        AcceptedPeer back = connected.get(node);
+        SendQueue back = connected.get(node);
         if (back == null) {
             replies.run();
         } else {
-            back.replyTogether(replies);
+            back.sendTogether(replies);
         }
     }
 

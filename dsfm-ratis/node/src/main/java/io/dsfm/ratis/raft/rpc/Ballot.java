@@ -98,13 +98,15 @@ public final class Ballot {
     }
 
     static RequestVoteReplyProto.Builder reply(RequestVoteRequestProto request, boolean isGranted) {
-        RaftRpcRequestProto call = request.getServerRequest();
-        return RequestVoteReplyProto.newBuilder()
-                .setServerReply(RaftRpcReplyProto.newBuilder()
-                        .setRequestorId(call.getRequestorId())
-                        .setReplyId(call.getReplyId())
-                        .setRaftGroupId(call.getRaftGroupId())
-                        .setCallId(call.getCallId())
-                        .setSuccess(isGranted));
+        return RequestVoteReplyProto.newBuilder().setServerReply(header(request.getServerRequest(), isGranted));
+    }
+
+    static RaftRpcReplyProto.Builder header(RaftRpcRequestProto call, boolean isSuccess) {
+        return RaftRpcReplyProto.newBuilder()
+                .setRequestorId(call.getRequestorId())
+                .setReplyId(call.getReplyId())
+                .setRaftGroupId(call.getRaftGroupId())
+                .setCallId(call.getCallId())
+                .setSuccess(isSuccess);
     }
 }

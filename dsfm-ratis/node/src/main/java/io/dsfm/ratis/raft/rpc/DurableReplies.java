@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
  * Delays an AppendEntries reply until the entries that it acknowledges are fsynced. Ratis does this only for new
@@ -45,23 +46,19 @@ final class DurableReplies {
         this.timer = timer;
     }
 
-    /** An append that truncates the log. */
-    interface Append {
-        CompletableFuture<AppendEntriesReplyProto> run() throws IOException;
-    }
-
     /**
-     * Runs the append. The truncation is registered first, because another connection may deliver the same entries
-     * concurrently.
+     * Runs an append that truncates the log. The truncation is registered first, because another connection may deliver
+     * the same entries concurrently.
      */
-    CompletableFuture<AppendEntriesReplyProto> whileTruncating(Append append) throws IOException {
+    CompletableFuture<AppendEntriesReplyProto> whileTruncating(
+            CheckedSupplier<CompletableFuture<AppendEntriesReplyProto>, IOException> append) throws IOException {
         CompletableFuture<Void> end = new CompletableFuture<>();
         synchronized (this) {
             truncation = CompletableFuture.allOf(truncation, end);
         }
         boolean isBegun = false;
         try {
-            CompletableFuture<AppendEntriesReplyProto> answer = append.run();
+            CompletableFuture<AppendEntriesReplyProto> answer = append.get();
             answer.whenComplete((given, failure) -> end.complete(null));
             isBegun = true;
             return answer;

@@ -35,11 +35,9 @@ public final class PeerRpcType implements RpcType {
 
     @Override
     public RpcFactory newFactory(Parameters parameters) {
-        PeerWiring wiring =
-                parameters == null ? null : parameters.getNonNull(PeerWiring.class.getName(), PeerWiring.class);
-        if (wiring == null) {
+        if (parameters == null) {
             throw new IllegalArgumentException("the server must be built with PeerRpcType.parameters");
         }
-        return new PeerRpcFactory(this, wiring);
+        return new PeerRpcFactory(this, parameters.getNonNull(PeerWiring.class.getName(), PeerWiring.class));
     }
 }

@@ -3,14 +3,9 @@ package io.dsfm.ratis.raft.rpc;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.peer.PeerNetwork;
-import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;
-import io.dsfm.ratis.raft.LeaderLease;
-import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.raft.PeerWiring;
-import io.dsfm.ratis.raft.ReplicationDelay;
-import io.dsfm.ratis.raft.SnapshotListener;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -30,7 +25,6 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexReplyProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
@@ -73,14 +67,8 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     private final PeerRpcType type;
     private final RaftServer server;
+    private final PeerWiring wiring;
     private final PeerNetwork network;
-    private final ElectionGuard guard;
-    private final LeaderLease lease;
-    private final PeerListener listener;
-    private final ReplicationDelay delay;
-    private final SnapshotListener snapshots;
-    private final GroupTime time;
-    private final AppendGate gate;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(Daemons.named("peer-timer"));
     private final RequestAdapter adapter;
@@ -94,15 +82,9 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
     PeerServerRpc(PeerRpcType type, RaftServer server, PeerWiring wiring) {
         this.type = type;
         this.server = server;
+        this.wiring = wiring;
         this.network = wiring.network();
-        this.guard = wiring.guard();
-        this.lease = wiring.lease();
-        this.listener = wiring.listener();
-        this.delay = wiring.delay();
-        this.snapshots = wiring.snapshots();
-        this.time = wiring.time();
-        this.gate = wiring.gate();
-        delay.add(this::sendHeld);
+        wiring.delay().add(this::sendHeld);
         this.adapter = new RequestAdapter(server, wiring, timer, this::onLinkUp);
     }
 
@@ -163,7 +145,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
                     appenders::get,
                     (term, index) -> {
                         commits.onEarlyCommit(loop);
-                        listener.onDurable(term, index);
+                        wiring.listener().onDurable(term, index);
                     },
                     loop);
         }
@@ -250,7 +232,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
                 failure.addSuppressed(e);
             }
             if (division.getInfo().isLeader()) {
-                listener.onFailed(what + "; restart it, its data is intact", failure);
+                wiring.listener().onFailed(what + "; restart it, its data is intact", failure);
             }
             throw failure;
         }
@@ -262,12 +244,8 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         return appender != null && appender.term() == term ? appender.matchIndex() : RaftLog.INVALID_LOG_INDEX;
     }
 
-    SnapshotListener snapshots() {
-        return snapshots;
-    }
-
-    ReplicationDelay delay() {
-        return delay;
+    PeerWiring wiring() {
+        return wiring;
     }
 
     /** Schedules delayed sends to the node, on the thread that would write them if possible. Tasks must not block. */
@@ -297,18 +275,9 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         }
     }
 
-    /** Reports that replication has failed permanently. */
-    void onFailed(String what, Throwable cause) {
-        listener.onFailed(what, cause);
-    }
-
     /** Steps down asynchronously because a member is in a later term. */
     void stepDown(RaftServer.Division leader, long term) {
         adapter.stepDown(leader, term);
-    }
-
-    LeaderLease lease() {
-        return lease;
     }
 
     boolean isConnected(String node) {
@@ -317,33 +286,34 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        if (!gate.isOpen()) {
+        RaftRpcRequestProto call = request.getServerRequest();
+        if (!wiring.gate().isOpen()) {
             throw new PeerException("not campaigning: this node has no data yet or is shutting down");
         }
         if (adapter.isTruncating()) {
             throw new PeerException("not campaigning: a log truncation is not on disk yet");
         }
         if (!request.getPreVote()) {
-            guard.onVoted(
-                    request.getCandidateTerm(),
-                    request.getServerRequest().getRequestorId().toStringUtf8());
+            wiring.guard()
+                    .onVoted(request.getCandidateTerm(), call.getRequestorId().toStringUtf8());
         }
-        RequestVoteRequestProto extended = ExtraFields.withAppliedIndex(request, guard.appliedIndex());
-        RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
-        if (!isElector(voter, request.getServerRequest())) {
+        RequestVoteRequestProto extended =
+                ExtraFields.withAppliedIndex(request, wiring.guard().appliedIndex());
+        RaftPeerId voter = RaftPeerId.valueOf(call.getReplyId());
+        if (!isElector(voter, call)) {
             return Ballot.reply(request, true).build();
         }
-        RequestVoteReplyProto reply = awaitWithRetry(() ->
-                ask(PeerMessage.REQUEST_VOTE, request.getServerRequest(), extended, RequestVoteReplyProto.parser()));
+        RequestVoteReplyProto reply =
+                awaitWithRetry(() -> ask(PeerMessage.REQUEST_VOTE, call, extended, RequestVoteReplyProto.parser()));
         if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
             tally.onGranted(voter, request.getCandidateTerm());
         }
         if (reply.getShouldShutdown()) {
-            guard.onRemoved();
+            wiring.guard().onRemoved();
         }
         long refusedAt = ExtraFields.refusedAt(reply);
         if (refusedAt != ElectionGuard.GRANTED) {
-            guard.onRefused(target(request.getServerRequest()), refusedAt);
+            wiring.guard().onRefused(target(call), refusedAt);
         }
         return reply;
     }
@@ -365,7 +335,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
 
     /** Sends entries or a heartbeat, and returns the serialized reply. */
     CompletableFuture<byte[]> append(String node, AppendEntriesRequestProto request) {
-        long nanos = request.getEntriesCount() == 0 ? time.now() : GroupTime.UNKNOWN;
+        long nanos = request.getEntriesCount() == 0 ? wiring.time().now() : GroupTime.UNKNOWN;
         AppendEntriesRequestProto extended =
                 nanos == GroupTime.UNKNOWN ? request : ExtraFields.withTime(request, nanos);
         return network.ask(node, PeerMessage.APPEND_ENTRIES, new ProtobufBody(extended));
@@ -400,12 +370,7 @@ final class PeerServerRpc implements RaftServerRpc, RaftServerAsynchronousProtoc
         } catch (IOException e) {
             LOG.info("could not ask a node to start an election: node={}, {}", target(to), e.getMessage());
             return StartLeaderElectionReplyProto.newBuilder()
-                    .setServerReply(RaftRpcReplyProto.newBuilder()
-                            .setRequestorId(to.getRequestorId())
-                            .setReplyId(to.getReplyId())
-                            .setRaftGroupId(to.getRaftGroupId())
-                            .setCallId(to.getCallId())
-                            .setSuccess(false))
+                    .setServerReply(Ballot.header(to, false))
                     .build();
         }
     }

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -118,7 +117,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         rpc = (PeerServerRpc) getServerRpc();
         node = follower.getId().toString();
         term = server.getInfo().getCurrentTerm();
-        pacer = new SendPacer(rpc.delay(), rpc.timer(node), this::drain);
+        pacer = new SendPacer(rpc.wiring().delay(), rpc.timer(node), this::drain);
         snapshots = new SnapshotSender(this, rpc);
         commitNotifier = new CommitNotifier(rpc.timer(node), System::nanoTime, this::drain);
         rpc.register(this);
@@ -162,7 +161,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
     /** Called when there are new entries, the commit index has advanced, or a heartbeat is needed. */
     @Override
     public void notifyLogAppender() {
-        if (!rpc.delay().isHeld()) {
+        if (!rpc.wiring().delay().isHeld()) {
             drain();
         }
     }
@@ -212,11 +211,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             long leftNanos = retryAt - System.nanoTime();
             return Math.max(1, TimeUnit.NANOSECONDS.toMillis(leftNanos + TimeUnit.MILLISECONDS.toNanos(1) - 1));
         }
-        return isConnected() ? Math.max(1, getHeartbeatWaitTimeMs()) : RETRY_MILLIS;
-    }
-
-    private boolean isConnected() {
-        return rpc.isConnected(node);
+        return rpc.isConnected(node) ? Math.max(1, getHeartbeatWaitTimeMs()) : RETRY_MILLIS;
     }
 
     private void drain() {
@@ -239,7 +234,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             }
         } catch (Error e) {
             isFailed = true; // stop the node rather than lead without replicating to this follower
-            rpc.onFailed("replication failed permanently: appender=" + this + ", " + e, e);
+            rpc.wiring().listener().onFailed("replication failed permanently: appender=" + this + ", " + e, e);
         }
         return false;
     }
@@ -262,11 +257,8 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
                     sent,
                     PeerServerRpc.parse(node, PeerMessage.APPEND_ENTRIES, reply, AppendEntriesReplyProto.parser()));
         } else if (window.isCurrent(sent)) {
-            LOG.debug(
-                    "{}: request failed: firstIndex={}, {}",
-                    this,
-                    sent.firstIndex(),
-                    String.valueOf(completed.failure()));
+            String reason = String.valueOf(completed.failure());
+            LOG.debug("{}: request failed: firstIndex={}, {}", this, sent.firstIndex(), reason);
             onFailure();
         }
     }
@@ -278,7 +270,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         switch (reply.getResult()) {
             case SUCCESS -> {
                 window.onSuccess();
-                rpc.lease().onHeard(node, sent.atNanos());
+                rpc.wiring().lease().onHeard(node, sent.atNanos());
                 if (sent.atNanos() - commitReportedNanos >= COMMIT_REPORT_NANOS) {
                     commitReportedNanos = sent.atNanos();
                     getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
@@ -396,7 +388,8 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             if (isHeartbeatDue) {
                 resetHeartbeatTrigger();
             }
-            long urgent = rpc.delay().urgent(); // read first, so that the request includes these urgent entries
+            long urgent =
+                    rpc.wiring().delay().urgent(); // read first, so that the request includes these urgent entries
             AppendEntriesRequestProto request = newAppendEntriesRequest(callIds.getAndIncrement(), isHeartbeatDue);
             // After a step-down, the entries and the commit index may have been read from different leaders' logs.
             if (request == null || !isRunning()) {
@@ -467,9 +460,8 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
 
     /** Whether the follower is in the configuration, or in its new half during joint consensus. */
     boolean isInNewest(RaftConfiguration members) {
-        return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                .flatMap(role -> members.getCurrentPeers(role).stream())
-                .anyMatch(peer -> peer.getId().equals(getFollowerId()));
+        return VoterChange.lists(members.getCurrentPeers(RaftPeerRole.FOLLOWER), getFollowerId())
+                || VoterChange.lists(members.getCurrentPeers(RaftPeerRole.LISTENER), getFollowerId());
     }
 
     /** Whether to leave the read to the daemon. It may hit the disk, and the caller may be an event loop. */
@@ -484,7 +476,7 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
             }
             retryAtNanos = NOT_WAITING;
         }
-        return isConnected();
+        return rpc.isConnected(node);
     }
 
     private void send(AppendEntriesRequestProto request) {
@@ -492,8 +484,8 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
         long firstIndex = entries > 0
                 ? request.getEntries(0).getIndex()
                 : request.hasPreviousLog() ? request.getPreviousLog().getIndex() + 1 : RaftLog.LEAST_VALID_LOG_INDEX;
-        Sent sent = window.onSending(
-                firstIndex, entries, request.getSerializedSize(), rpc.reads().round());
+        long round = rpc.reads().round();
+        Sent sent = window.onSending(firstIndex, entries, request.getSerializedSize(), round);
         if (entries == 0) {
             askedRound = sent.round();
         } else {

@@ -3,14 +3,11 @@ package io.dsfm.ratis.raft.rpc;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.peer.PeerException;
 import io.dsfm.ratis.peer.PeerMessage;
-import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.peer.PeerReceiver;
-import io.dsfm.ratis.raft.AppendGate;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.raft.PeerWiring;
-import io.dsfm.ratis.raft.SnapshotListener;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,6 +39,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.Empty;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,11 +60,8 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private static final int UNWRITTEN_MAX = PeerRpcType.UNFLUSHED_ENTRIES_MAX * 3 / 4;
 
     private final RaftServer server;
-    private final PeerNetwork network;
-    private final ElectionGuard guard;
+    private final PeerWiring wiring;
     private final PeerListener listener;
-    private final AppendGate gate;
-    private final GroupTime time;
     private final Consumer<String> linkUps;
     private final SnapshotReceiver snapshotReceiver;
     private final DurableReplies durableReplies;
@@ -93,17 +88,13 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
 
     RequestAdapter(RaftServer server, PeerWiring wiring, ScheduledExecutorService timer, Consumer<String> linkUps) {
         this.server = server;
-        this.network = wiring.network();
-        this.guard = wiring.guard();
+        this.wiring = wiring;
         this.listener = wiring.listener();
-        this.gate = wiring.gate();
-        this.time = wiring.time();
         this.linkUps = linkUps;
         this.truncationGuard = new TruncationGuard(wiring.releasedIndex());
         this.durableReplies = new DurableReplies(timer);
-        this.replies = new ReplyBatcher(network::replyTogether);
-        this.snapshotReceiver =
-                new SnapshotReceiver(chunk -> installChunk(chunk, wiring.snapshots()), wiring.snapshots());
+        this.replies = new ReplyBatcher(wiring.network()::replyTogether);
+        this.snapshotReceiver = new SnapshotReceiver(this::installChunk, wiring.snapshots());
     }
 
     @Override
@@ -129,7 +120,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
                 }
                 case START_LEADER_ELECTION -> {
                     StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.parseFrom(body);
-                    if (!gate.isOpen()) {
+                    if (!wiring.gate().isOpen()) {
                         throw unavailable();
                     }
                     yield call(votes, () -> server.startLeaderElection(request));
@@ -162,7 +153,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
      * are offloaded too, which preserves that order.
      */
     private CompletableFuture<byte[]> appendInOrder(String from, AppendEntriesRequestProto request) throws IOException {
-        executor.replyOn(network.replyLoop(from).orElse(null));
+        executor.replyOn(wiring.network().replyLoop(from).orElse(null));
         if (offloaded.get() == 0 && !mayBlock(request) && logLock.tryLock()) {
             try {
                 return append(from, request, false);
@@ -237,12 +228,12 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     private CompletableFuture<byte[]> append(String from, AppendEntriesRequestProto request, boolean isOffloaded)
             throws IOException {
         // Ratis also rejects appends while closing, but logs a stack trace.
-        if (server.getLifeCycleState().isClosingOrClosed() || !gate.tryBegin()) {
+        if (server.getLifeCycleState().isClosingOrClosed() || !wiring.gate().tryBegin()) {
             return CompletableFuture.failedFuture(unavailable());
         }
         long leaderNanos = ExtraFields.time(request);
         if (leaderNanos != GroupTime.UNKNOWN && !isDeposed(request.getLeaderTerm())) {
-            time.follow(leaderNanos);
+            wiring.time().follow(leaderNanos);
         }
         int entries = request.getEntriesCount();
         unwritten.addAndGet(entries);
@@ -272,7 +263,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             if (!isAppended) {
                 unwritten.addAndGet(-entries);
             }
-            gate.end();
+            wiring.gate().end();
         }
     }
 
@@ -296,19 +287,15 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     /** Whether any of these entries conflicts with the log, so that appending them truncates it. */
     private static boolean isTruncating(RaftLog log, List<LogEntryProto> entries) throws PeerException {
         try {
-            return hasConflict(log, entries);
+            return !entries.isEmpty()
+                    && entries.get(0).getIndex() < log.getNextIndex()
+                    && entries.stream().anyMatch(entry -> {
+                        TermIndex own = log.getTermIndex(entry.getIndex());
+                        return own != null && own.getTerm() != entry.getTerm();
+                    });
         } catch (IllegalStateException e) {
             throw closing(); // the log is already closed
         }
-    }
-
-    private static boolean hasConflict(RaftLog log, List<LogEntryProto> entries) {
-        return !entries.isEmpty()
-                && entries.get(0).getIndex() < log.getNextIndex()
-                && entries.stream().anyMatch(entry -> {
-                    TermIndex own = log.getTermIndex(entry.getIndex());
-                    return own != null && own.getTerm() != entry.getTerm();
-                });
     }
 
     /**
@@ -320,7 +307,7 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
     }
 
     private MessageLite install(String from, InstallSnapshotRequestProto request) throws IOException {
-        if (!gate.tryBegin()) {
+        if (!wiring.gate().tryBegin()) {
             throw unavailable();
         }
         try {
@@ -329,15 +316,14 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
             if (request.getSnapshotChunk().getDone()) {
                 durableReplies.onReplaced();
             }
-            gate.end();
+            wiring.gate().end();
         }
     }
 
-    private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk, SnapshotListener events)
-            throws IOException {
+    private InstallSnapshotReplyProto installChunk(InstallSnapshotRequestProto chunk) throws IOException {
         logLock.lock();
         try {
-            return DivisionLock.install(server, division(chunk.getServerRequest()), chunk, events);
+            return DivisionLock.install(server, division(chunk.getServerRequest()), chunk, wiring.snapshots());
         } finally {
             logLock.unlock();
         }
@@ -358,15 +344,15 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
      */
     private RequestVoteReplyProto vote(String from, RequestVoteRequestProto request) throws IOException {
         TermIndexProto last = request.getCandidateLastEntry();
-        long refusedAt = guard.judge(from, ExtraFields.appliedIndex(request), last.getTerm(), last.getIndex());
+        long refusedAt = wiring.guard().judge(from, ExtraFields.appliedIndex(request), last.getTerm(), last.getIndex());
         if (refusedAt == ElectionGuard.GRANTED) {
             RequestVoteReplyProto reply = Ballot.cast(server, request);
             if (reply.getServerReply().getSuccess() && !request.getPreVote()) {
-                guard.onVoted(request.getCandidateTerm(), from);
+                wiring.guard().onVoted(request.getCandidateTerm(), from);
             }
             // Pre-votes only: after a real vote, Ratis is in a new term and will not start an election.
             if (request.getPreVote() && isBefore(last, reply.getLastEntry())) {
-                guard.onShorterLog(from);
+                wiring.guard().onShorterLog(from);
             }
             // Ratis discards votes from nodes with an empty log, since they may have lost data. The guard already
             // covers that case, and discarding the vote would leave a group of two without a leader.
@@ -432,16 +418,11 @@ final class RequestAdapter implements PeerReceiver, AutoCloseable {
         appends.shutdown();
     }
 
-    /** A call that may block. */
-    private interface Call {
-        MessageLite run() throws IOException;
-    }
-
-    private CompletableFuture<byte[]> call(Executor executor, Call call) {
+    private CompletableFuture<byte[]> call(Executor executor, CheckedSupplier<MessageLite, IOException> call) {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         executor.execute(() -> {
             try {
-                answer.complete(call.run().toByteArray());
+                answer.complete(call.get().toByteArray());
             } catch (IOException | RuntimeException e) {
                 answer.completeExceptionally(e);
             } catch (Error e) {

@@ -40,15 +40,11 @@ final class SendPacer {
         if (!wasSent || waitNanos <= 0) {
             return true;
         }
-        schedule(waitNanos);
-        return false;
-    }
-
-    private void schedule(long waitNanos) {
         if (!isScheduled) {
             isScheduled = true;
             timer.schedule(this::onTime, waitNanos, TimeUnit.NANOSECONDS);
         }
+        return false;
     }
 
     private void onTime() {

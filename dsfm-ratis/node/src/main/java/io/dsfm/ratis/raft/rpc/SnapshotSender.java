@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.peer.PeerException;
+import io.dsfm.ratis.raft.SnapshotListener;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -40,6 +41,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
 
     private final LogAppender appender;
     private final PeerServerRpc rpc;
+    private final SnapshotListener listener;
     private final String to;
     private final long term;
     private final RateLimitedWarning warning = new RateLimitedWarning();
@@ -52,6 +54,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
     SnapshotSender(LogAppender appender, PeerServerRpc rpc) {
         this.appender = appender;
         this.rpc = rpc;
+        this.listener = rpc.wiring().snapshots();
         this.to = appender.getFollowerId().toString();
         this.term = appender.getServer().getInfo().getCurrentTerm();
     }
@@ -71,24 +74,20 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
         }
         long index = snapshot.getTermIndex().getIndex();
         warning.log(LOG, Level.INFO, "needed", "a node needs a snapshot: " + describe(snapshot));
-        rpc.snapshots().onSending(to, index);
+        listener.onSending(to, index);
         try {
             members = SnapshotMembers.at(index, appender.getServer());
-            InstallSnapshotReplyProto last = new SnapshotTransfer(
-                            appender.newInstallSnapshotRequests(
-                                            UUID.randomUUID().toString(), snapshot)
-                                    .iterator(),
-                            this)
-                    .run();
+            var chunks = appender.newInstallSnapshotRequests(UUID.randomUUID().toString(), snapshot);
+            InstallSnapshotReplyProto last = new SnapshotTransfer(chunks.iterator(), this).run();
             if (last != null) {
                 onReply(index, last);
             } else if (appender.isRunning()) {
                 onFailure("the link was lost");
             } else {
-                rpc.snapshots().onSent(to); // no longer the leader
+                listener.onSent(to); // no longer the leader
             }
         } catch (InterruptedIOException e) {
-            rpc.snapshots().onSent(to); // no longer the leader
+            listener.onSent(to); // no longer the leader
             throw e;
         } catch (IOException | RuntimeException e) {
             onFailure(e instanceof PeerException ? e.getMessage() : e.toString());
@@ -104,7 +103,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
     private void onReply(long index, InstallSnapshotReplyProto reply) {
         switch (reply.getResult()) {
             case NOT_LEADER -> {
-                rpc.snapshots().onSent(to);
+                listener.onSent(to);
                 appender.onFollowerTerm(reply.getTerm());
             }
             case SUCCESS, SNAPSHOT_INSTALLED, ALREADY_INSTALLED -> {
@@ -114,7 +113,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
                 follower().setAttemptedToInstallSnapshot();
                 appender.getServer().getRaftServerMetrics().onSnapshotInstalled();
                 failures = 0;
-                rpc.snapshots().onSent(to);
+                listener.onSent(to);
                 LOG.info("a node installed a snapshot: node={}, index={}", to, matchIndex);
             }
             default -> {
@@ -131,7 +130,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
         String text = "snapshot transfer failed, retrying with a backoff of up to " + BACKOFF_MILLIS_MAX / 1_000
                 + " s: node=" + to + ", " + reason;
         warning.log(LOG, Level.WARN, "failed", text);
-        rpc.snapshots().onNotSent(to, String.valueOf(reason));
+        listener.onNotSent(to, String.valueOf(reason));
     }
 
     @Override
@@ -142,7 +141,7 @@ final class SnapshotSender implements SnapshotTransfer.Receiver {
                 .setLastRaftConfigurationLogEntryProto(members)
                 .build());
         int sizeBytes = chunk.getSerializedSize();
-        CompletableFuture<Void> unused = reply.thenRun(() -> rpc.snapshots().onChunkSent(to, sizeBytes));
+        CompletableFuture<Void> unused = reply.thenRun(() -> listener.onChunkSent(to, sizeBytes));
         return reply;
     }
 

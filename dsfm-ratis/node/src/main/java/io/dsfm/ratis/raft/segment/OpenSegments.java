@@ -79,7 +79,7 @@ public final class OpenSegments implements Closeable {
         boolean isOpened = false;
         try {
             for (SegmentName name : names) {
-                opened.add(SegmentFile.open(name));
+                opened.add(new SegmentFile(name));
             }
             isOpened = true;
             return new OpenSegments(List.copyOf(opened), isStopped, missing);
@@ -101,7 +101,7 @@ public final class OpenSegments implements Closeable {
 
     /** Returns the first index. There must be at least one segment. */
     public long firstIndex() {
-        return segments.get(0).firstIndex();
+        return segments.get(0).name().firstIndex();
     }
 
     /**
@@ -114,10 +114,10 @@ public final class OpenSegments implements Closeable {
             throws IOException, DamagedDataException, DamagedSegmentException {
         SegmentEnd end = new SegmentEnd(fromIndex - 1, "", false);
         for (SegmentFile segment : segments) {
-            if (segment.endIndex() >= fromIndex) {
-                lastRead = segment.path();
+            if (segment.name().endIndex() >= fromIndex) {
+                lastRead = segment.name().path();
                 EntryReader wanted = entry -> entry.index() < fromIndex || reader.onEntry(entry);
-                end = isStopped && segment.isOpen() ? readAfterCrash(segment, wanted) : segment.read(wanted);
+                end = isStopped && segment.name().isOpen() ? readAfterCrash(segment, wanted) : segment.read(wanted);
                 if (end.wasStopped()) {
                     break;
                 }
@@ -129,7 +129,7 @@ public final class OpenSegments implements Closeable {
     /** Reads the open segment with the rules that a node applies at recovery. */
     private static SegmentEnd readAfterCrash(SegmentFile segment, EntryReader reader)
             throws IOException, DamagedDataException, DamagedSegmentException {
-        long[] last = {segment.firstIndex() - 1};
+        long[] last = {segment.name().firstIndex() - 1};
         boolean[] wasStopped = {false};
         segment.readAfterCrash(entry -> {
             last[0] = entry.index();

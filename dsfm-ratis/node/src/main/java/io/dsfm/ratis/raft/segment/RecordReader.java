@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +97,7 @@ final class RecordReader {
             if (length < 0) {
                 problem = "invalid record length";
             } else {
-                int lengthBytes = varintBytes(length);
+                int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(length);
                 long end = position + lengthBytes + length + CRC_BYTES;
                 byte[] bytes = window.bytes(position, lengthBytes + length + CRC_BYTES);
                 if (bytes != null && hasValidChecksum(bytes)) {
@@ -147,10 +148,6 @@ final class RecordReader {
             }
         }
         return -1;
-    }
-
-    private static int varintBytes(int value) {
-        return Math.max(1, (38 - Integer.numberOfLeadingZeros(value)) / 7);
     }
 
     /** Whether the last four bytes of a record are the checksum of the rest. */

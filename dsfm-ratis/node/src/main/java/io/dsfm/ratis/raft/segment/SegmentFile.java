@@ -6,7 +6,6 @@ import io.dsfm.ratis.raft.segment.TailScan.Tail;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -21,16 +20,13 @@ public final class SegmentFile implements Closeable {
     /** The end index of a segment to which a node may still append. */
     public static final long OPEN_END = Long.MAX_VALUE;
 
-    private final Path path;
+    private final SegmentName name;
     private final FileChannel channel;
-    private final long firstIndex;
-    private final long endIndex;
 
-    private SegmentFile(Path path, FileChannel channel, long firstIndex, long endIndex) {
-        this.path = path;
-        this.channel = channel;
-        this.firstIndex = firstIndex;
-        this.endIndex = endIndex;
+    /** Opens a segment. Throws {@code NoSuchFileException} if the node renamed or deleted it after it was listed. */
+    public SegmentFile(SegmentName name) throws IOException {
+        this.name = name;
+        this.channel = FileChannel.open(name.path(), StandardOpenOption.READ);
     }
 
     /** Receives entries. */
@@ -40,18 +36,6 @@ public final class SegmentFile implements Closeable {
         boolean onEntry(StoredEntry entry) throws IOException, DamagedDataException;
     }
 
-    /** Opens a segment, or returns empty if the file is not named like one. */
-    public static Optional<SegmentFile> open(Path path) throws IOException {
-        Optional<SegmentName> name = SegmentName.of(path);
-        return name.isPresent() ? Optional.of(open(name.get())) : Optional.empty();
-    }
-
-    /** Opens a segment. Throws {@code NoSuchFileException} if the node renamed or deleted it after it was listed. */
-    static SegmentFile open(SegmentName name) throws IOException {
-        FileChannel channel = FileChannel.open(name.path(), StandardOpenOption.READ);
-        return new SegmentFile(name.path(), channel, name.firstIndex(), name.endIndex());
-    }
-
     /**
      * Reads all entries in order.
      *
@@ -59,8 +43,8 @@ public final class SegmentFile implements Closeable {
      * @throws DamagedSegmentException if an entry is damaged, or its index is not the next one
      */
     public SegmentEnd read(EntryReader reader) throws IOException, DamagedDataException, DamagedSegmentException {
-        RecordReader records = new RecordReader(path, channel, isOpen());
-        long next = firstIndex;
+        RecordReader records = new RecordReader(name.path(), channel, name.isOpen());
+        long next = name.firstIndex();
         if (records.hasHeader()) {
             for (LogEntryProto entry = records.next(); entry != null; entry = records.next()) {
                 requireNext(next, entry, records);
@@ -68,13 +52,14 @@ public final class SegmentFile implements Closeable {
                 if (!reader.onEntry(new StoredEntry(entry))) {
                     return new SegmentEnd(next - 1, "", true);
                 }
-                if (entry.getIndex() == endIndex) { // ignore any bytes after the last entry
-                    return new SegmentEnd(endIndex, "", false);
+                if (entry.getIndex() == name.endIndex()) { // ignore any bytes after the last entry
+                    return new SegmentEnd(name.endIndex(), "", false);
                 }
             }
         }
-        if (!isOpen()) {
-            throw new DamagedSegmentException(path, "entries " + next + " to " + endIndex + " are missing at its end");
+        if (!name.isOpen()) {
+            throw new DamagedSegmentException(
+                    name.path(), "entries " + next + " to " + name.endIndex() + " are missing at its end");
         }
         return new SegmentEnd(next - 1, records.torn(), false);
     }
@@ -87,11 +72,11 @@ public final class SegmentFile implements Closeable {
      */
     Optional<TornWrite> readAfterCrash(EntryReader reader)
             throws IOException, DamagedDataException, DamagedSegmentException {
-        RecordReader records = new RecordReader(path, channel, false);
+        RecordReader records = new RecordReader(name.path(), channel, false);
         if (!records.hasHeader()) {
             return Optional.empty();
         }
-        long next = firstIndex;
+        long next = name.firstIndex();
         DamagedSegmentException damage = null;
         while (true) {
             LogEntryProto entry;
@@ -115,18 +100,18 @@ public final class SegmentFile implements Closeable {
         if (tail == Tail.CORRUPT || tail == Tail.CLEAN && damage != null) {
             throw damage != null
                     ? damage
-                    : new DamagedSegmentException(path, "the last record is corrupt" + records.where());
+                    : new DamagedSegmentException(name.path(), "the last record is corrupt" + records.where());
         }
         return tail == Tail.CLEAN
                 ? Optional.empty()
-                : Optional.of(
-                        new TornWrite(path, records.position(), next, scan.lastIndex(), tail == Tail.OUT_OF_ORDER));
+                : Optional.of(new TornWrite(
+                        name.path(), records.position(), next, scan.lastIndex(), tail == Tail.OUT_OF_ORDER));
     }
 
     private void requireNext(long next, LogEntryProto entry, RecordReader records) throws DamagedSegmentException {
         if (entry.getIndex() != next) {
             throw new DamagedSegmentException(
-                    path, "found entry " + entry.getIndex() + " instead of entry " + next + records.where());
+                    name.path(), "found entry " + entry.getIndex() + " instead of entry " + next + records.where());
         }
     }
 
@@ -139,21 +124,8 @@ public final class SegmentFile implements Closeable {
      */
     public record SegmentEnd(long lastIndex, String torn, boolean wasStopped) {}
 
-    Path path() {
-        return path;
-    }
-
-    long firstIndex() {
-        return firstIndex;
-    }
-
-    long endIndex() {
-        return endIndex;
-    }
-
-    /** Whether a node may still append to the segment. */
-    boolean isOpen() {
-        return endIndex == OPEN_END;
+    SegmentName name() {
+        return name;
     }
 
     @Override

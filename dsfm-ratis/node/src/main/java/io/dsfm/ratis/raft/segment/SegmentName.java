@@ -1,10 +1,8 @@
 package io.dsfm.ratis.raft.segment;
 
+import io.dsfm.ratis.directory.FileTree;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -33,13 +31,14 @@ public record SegmentName(Path path, long firstIndex, long endIndex) {
 
     /** Lists the segments in a directory in index order. */
     public static List<SegmentName> in(Path directory) throws IOException {
-        List<SegmentName> all = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
-            for (Path file : files) {
-                of(file).ifPresent(all::add);
-            }
-        }
-        all.sort(Comparator.comparingLong(SegmentName::firstIndex));
-        return all;
+        return FileTree.list(directory, "log_*").stream()
+                .flatMap(file -> of(file).stream())
+                .sorted(Comparator.comparingLong(SegmentName::firstIndex))
+                .toList();
+    }
+
+    /** Whether a node may still append to the segment. */
+    boolean isOpen() {
+        return endIndex == SegmentFile.OPEN_END;
     }
 }

@@ -65,26 +65,21 @@ public record SegmentSurvey(List<String> damage, @Nullable TornWrite tornWrite, 
         SegmentSurvey read(Collection<SegmentName> segments) throws IOException {
             long next = 0;
             for (SegmentName name : segments) {
-                try (SegmentFile segment = SegmentFile.open(name)) {
-                    next = read(segment, next);
+                if (name.firstIndex() > next && name.firstIndex() - 1 > coveredThrough) {
+                    damage.add("entries " + next + " to " + (name.firstIndex() - 1) + " are missing before "
+                            + name.path());
                 }
+                try (SegmentFile segment = new SegmentFile(name)) {
+                    read(segment);
+                }
+                next = name.isOpen() ? lastIndex + 1 : name.endIndex() + 1;
             }
             return new SegmentSurvey(List.copyOf(damage), tornWrite, lastIndex, lastTerm);
         }
 
-        /** Reads a segment and returns the index at which the next one should start. */
-        private long read(SegmentFile segment, long next) {
-            if (segment.firstIndex() > next && segment.firstIndex() - 1 > coveredThrough) {
-                damage.add("entries " + next + " to " + (segment.firstIndex() - 1) + " are missing before "
-                        + segment.path());
-            }
-            read(segment);
-            return segment.isOpen() ? lastIndex + 1 : segment.endIndex() + 1;
-        }
-
         private void read(SegmentFile segment) {
             try {
-                if (segment.isOpen()) {
+                if (segment.name().isOpen()) {
                     tornWrite = segment.readAfterCrash(this::onEntry).orElse(null);
                 } else {
                     segment.read(this::onEntry);
@@ -92,7 +87,7 @@ public record SegmentSurvey(List<String> damage, @Nullable TornWrite tornWrite, 
             } catch (DamagedSegmentException e) {
                 damage.add(e.file() + " (" + e.found() + ")");
             } catch (IOException | DamagedDataException e) {
-                damage.add(segment.path() + " (unreadable: " + e.getMessage() + ")");
+                damage.add(segment.name().path() + " (unreadable: " + e.getMessage() + ")");
             }
         }
 

@@ -13,6 +13,7 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,19 +30,13 @@ final class AdminRequest {
     /** Requests are rare. A pool could be shut down before the reply arrives, or be occupied by an embedding program. */
     private static final Executor NEW_THREAD = task -> Daemons.start("admin-reply", task);
 
-    /** A call of one of the server's asynchronous administrative methods. */
-    interface Call {
-        /** Starts the request. */
-        CompletableFuture<RaftClientReply> start() throws IOException;
-    }
-
     private AdminRequest() {}
 
     /** Completes when the request has succeeded. */
-    static CompletableFuture<Void> send(Call call) {
+    static CompletableFuture<Void> send(CheckedSupplier<CompletableFuture<RaftClientReply>, IOException> call) {
         CompletableFuture<RaftClientReply> replied;
         try {
-            replied = call.start();
+            replied = call.get();
         } catch (IOException e) {
             replied = CompletableFuture.failedFuture(e);
         }

@@ -8,9 +8,7 @@ import io.dsfm.ratis.raft.Membership;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -70,7 +68,7 @@ final class RatisMembers implements Membership {
 
     @Override
     public boolean areVotersChanging() {
-        return isJoint() && !ids(configuration.getPreviousPeers()).equals(ids(configuration.getCurrentPeers()));
+        return isJoint() && !names(configuration.getPreviousPeers()).equals(names(configuration.getCurrentPeers()));
     }
 
     @Override
@@ -183,10 +181,6 @@ final class RatisMembers implements Membership {
                 HostPort.parse(peer.getClientAddress()),
                 isEmpty(peer.getAdminAddress()) ? null : HostPort.parse(peer.getAdminAddress()),
                 peer.getStartupRole() == RaftPeerRole.LISTENER ? Role.OBSERVER : Role.VOTER);
-    }
-
-    private static Set<RaftPeerId> ids(Collection<RaftPeer> peers) {
-        return peers.stream().map(RaftPeer::getId).collect(Collectors.toSet());
     }
 
     private static boolean isEmpty(@Nullable String address) {

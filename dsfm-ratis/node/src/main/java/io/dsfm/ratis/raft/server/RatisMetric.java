@@ -69,7 +69,7 @@ enum RatisMetric {
             "log_appender",
             "follower_%s_rpc_response_time",
             "ratis_peer_response_elapsed_seconds",
-            Unit.MILLIS,
+            1e-3,
             "Time since a follower last replied to the leader.");
 
     /** The placeholder for a peer's id. */
@@ -81,11 +81,6 @@ enum RatisMetric {
     final Kind kind;
     final double factor;
     final String help;
-
-    /** Scale factors for gauges. */
-    private static final class Unit {
-        private static final double MILLIS = 1e-3;
-    }
 
     /** A counter or a timer. */
     RatisMetric(String component, String ratisName, String metricName, String help) {

@@ -11,7 +11,6 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Gauge;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Snapshot;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Adds one node's Ratis metrics to a scrape. Ratis's client and data stream metrics are omitted, since DSFM uses
@@ -35,38 +34,26 @@ final class RatisMetrics {
             if (info.getPrefix().equals(member) && registry instanceof RatisMetricRegistryImpl found) {
                 for (RatisMetric metric : RatisMetric.values()) {
                     if (metric.component.equals(info.getMetricsComponentName())) {
-                        add(exposition, found, metric, nodes);
+                        List<String> peers = metric.ratisName.contains(RatisMetric.PEER) ? nodes : List.of("");
+                        peers.forEach(peer -> add(exposition, found, metric, peer));
                     }
                 }
             }
         }
     }
 
-    private static void add(
-            Exposition exposition, RatisMetricRegistryImpl registry, RatisMetric metric, List<String> nodes) {
-        if (metric.ratisName.contains(RatisMetric.PEER)) {
-            nodes.forEach(node -> add(
-                    exposition, registry.get(metric.ratisName.replace(RatisMetric.PEER, node)), metric, "peer", node));
-        } else {
-            add(exposition, registry.get(metric.ratisName), metric, null, "");
-        }
-    }
-
-    private static void add(
-            Exposition exposition,
-            @Nullable Metric found,
-            RatisMetric metric,
-            @Nullable String label,
-            String labelled) {
+    private static void add(Exposition exposition, RatisMetricRegistryImpl registry, RatisMetric metric, String peer) {
+        Metric found = registry.get(metric.ratisName.replace(RatisMetric.PEER, peer));
+        String label = peer.isEmpty() ? null : "peer";
         if (found instanceof Timer timer) {
             Snapshot times = timer.getSnapshot();
             exposition.addTimes(
                     metric.metricName, metric.help, timer.getCount(), times.getMedian(), times.get99thPercentile());
         } else if (found instanceof Counting counting) {
-            exposition.add(metric.metricName, metric.kind, metric.help, (double) counting.getCount(), label, labelled);
+            exposition.add(metric.metricName, metric.kind, metric.help, (double) counting.getCount(), label, peer);
         } else if (found instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
             double value = number.doubleValue() * metric.factor;
-            exposition.add(metric.metricName, metric.kind, metric.help, value, label, labelled);
+            exposition.add(metric.metricName, metric.kind, metric.help, value, label, peer);
         }
     }
 }

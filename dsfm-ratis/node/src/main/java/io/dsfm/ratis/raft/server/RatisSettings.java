@@ -97,7 +97,7 @@ public final class RatisSettings {
     public static RaftProperties properties(NodeConfig config, Path storage, Durability durability) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
-        setTransport(properties);
+        RaftConfigKeys.Rpc.setType(properties, new PeerRpcType());
         setTimeouts(properties, config.timeouts());
         setLog(properties, config);
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
@@ -149,10 +149,6 @@ public final class RatisSettings {
                 properties, RaftServerConfigKeys.Rpc.timeoutMin(properties));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                 properties, RaftServerConfigKeys.Rpc.timeoutMax(properties));
-    }
-
-    private static void setTransport(RaftProperties properties) {
-        RaftConfigKeys.Rpc.setType(properties, new PeerRpcType());
     }
 
     private static void setTimeouts(RaftProperties properties, NodeConfig.Timeouts timeouts) {

@@ -152,10 +152,8 @@ final class RatisStateMachine extends BaseStateMachine implements StateMachineSt
                 hasApplied = true;
                 listener.onGroupId(identity(entry));
             }
-            listener.onCommitted(
-                    entry.getTerm(),
-                    entry.getIndex(),
-                    entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+            var inputs = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
+            listener.onCommitted(entry.getTerm(), entry.getIndex(), inputs);
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         } catch (IOException | RuntimeException e) {
             fatal.onFatal("cannot execute a log entry: index=" + entry.getIndex() + ", " + e.getMessage(), e);

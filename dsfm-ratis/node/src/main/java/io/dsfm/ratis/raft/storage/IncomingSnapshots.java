@@ -3,7 +3,6 @@ package io.dsfm.ratis.raft.storage;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.directory.FileTree;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -18,12 +17,10 @@ public record IncomingSnapshots(RaftDirectory directory) {
      * discards the log and the previous snapshot.
      */
     public void force() throws IOException {
-        try (DirectoryStream<Path> transfers = Files.newDirectoryStream(directory.temporary(), PREFIX + "*")) {
-            for (Path transfer : transfers) {
-                try (Stream<Path> all = Files.walk(transfer)) {
-                    for (Path each : (Iterable<Path>) all::iterator) {
-                        DurableFile.force(each);
-                    }
+        for (Path transfer : FileTree.list(directory.temporary(), PREFIX + "*")) {
+            try (Stream<Path> all = Files.walk(transfer)) {
+                for (Path each : (Iterable<Path>) all::iterator) {
+                    DurableFile.force(each);
                 }
             }
         }
@@ -40,11 +37,9 @@ public record IncomingSnapshots(RaftDirectory directory) {
     }
 
     private void delete(String glob, String kept) throws IOException {
-        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(directory.temporary(), glob)) {
-            for (Path leftover : leftovers) {
-                if (!kept.equals(String.valueOf(leftover.getFileName()))) {
-                    FileTree.delete(leftover);
-                }
+        for (Path leftover : FileTree.list(directory.temporary(), glob)) {
+            if (!kept.equals(String.valueOf(leftover.getFileName()))) {
+                FileTree.delete(leftover);
             }
         }
     }

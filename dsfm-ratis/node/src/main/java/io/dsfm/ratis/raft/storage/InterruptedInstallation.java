@@ -2,7 +2,6 @@ package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.directory.FileTree;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -24,28 +23,18 @@ public final class InterruptedInstallation {
     /** Restores the old directory's content if nothing replaced it, and deletes the old directory. */
     public static void undo(Path directory) throws IOException {
         Path parent = Objects.requireNonNull(directory.getParent());
-        try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(parent, directory.getFileName() + ".tmp*")) {
-            for (Path leftover : leftovers) {
-                if (!hasSnapshot(directory)) {
-                    LOG.warn("snapshot installation was interrupted, restoring the previous snapshot: {}", leftover);
-                    moveContents(leftover, directory);
-                }
-                FileTree.delete(leftover);
+        for (Path leftover : FileTree.list(parent, directory.getFileName() + ".tmp*")) {
+            if (FileTree.list(directory, "snapshot.*").isEmpty()) {
+                LOG.warn("snapshot installation was interrupted, restoring the previous snapshot: {}", leftover);
+                moveContents(leftover, directory);
             }
-        }
-    }
-
-    private static boolean hasSnapshot(Path directory) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*")) {
-            return files.iterator().hasNext();
+            FileTree.delete(leftover);
         }
     }
 
     private static void moveContents(Path from, Path to) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(from)) {
-            for (Path file : files) {
-                Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-            }
+        for (Path file : FileTree.list(from, "*")) {
+            Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
         }
     }
 }

@@ -36,7 +36,10 @@ public final class InterruptedPurge {
      * @param covered the last entry of an intact snapshot
      */
     public static void finish(Path directory, EntryId covered) throws IOException {
-        delete(obsolete(directory, covered));
+        for (SegmentName segment : obsolete(directory, covered)) {
+            LOG.warn("deleting a log segment that a snapshot supersedes: file={}", segment.path());
+            Files.delete(segment.path());
+        }
     }
 
     /** Whether {@link #finish} would delete anything. */
@@ -68,7 +71,7 @@ public final class InterruptedPurge {
     /** The term of an entry; {@link #NOT_THERE} if the segment ends before it. */
     private static long termAt(SegmentName segment, long index) throws IOException {
         long[] term = {NOT_THERE};
-        try (SegmentFile file = SegmentFile.open(segment.path()).orElseThrow()) {
+        try (SegmentFile file = new SegmentFile(segment)) {
             file.read(entry -> {
                 term[0] = entry.index() == index ? entry.term() : NOT_THERE;
                 return entry.index() < index;
@@ -76,13 +79,6 @@ public final class InterruptedPurge {
             return term[0];
         } catch (DamagedDataException | DamagedSegmentException e) {
             throw new IOException("a log segment became unreadable during startup: file=" + segment.path(), e);
-        }
-    }
-
-    private static void delete(List<SegmentName> segments) throws IOException {
-        for (SegmentName segment : segments) {
-            LOG.warn("deleting a log segment that a snapshot supersedes: file={}", segment.path());
-            Files.delete(segment.path());
         }
     }
 }

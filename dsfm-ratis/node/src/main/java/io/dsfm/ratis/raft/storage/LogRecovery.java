@@ -1,11 +1,11 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -98,11 +98,9 @@ public record LogRecovery(RaftDirectory group, Watermark newest, boolean isAlone
      * finds is durable and acknowledges it, so a later power failure could lose committed entries.
      */
     private static void fsyncOpenSegment(Path segments) throws IOException {
-        try (DirectoryStream<Path> open = Files.newDirectoryStream(segments, "log_inprogress_*")) {
-            for (Path segment : open) {
-                try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-                    file.force(true);
-                }
+        for (Path segment : FileTree.list(segments, "log_inprogress_*")) {
+            try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+                file.force(true);
             }
         }
     }

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -55,13 +55,7 @@ public record RaftDirectory(Path path) {
 
     /** The directories with snapshots, including any left by an {@link InterruptedInstallation}. */
     public List<Path> snapshotDirectories() throws IOException {
-        List<Path> directories = new ArrayList<>();
-        if (Files.isDirectory(path)) {
-            try (DirectoryStream<Path> found = Files.newDirectoryStream(path, "sm*")) {
-                found.forEach(directories::add);
-            }
-        }
-        return directories;
+        return Files.isDirectory(path) ? FileTree.list(path, "sm*") : new ArrayList<>();
     }
 
     /** The snapshots in all {@link #snapshotDirectories}, newest first. */

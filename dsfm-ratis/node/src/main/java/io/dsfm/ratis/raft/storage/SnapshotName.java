@@ -1,9 +1,8 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.directory.FileTree;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,12 +28,10 @@ public record SnapshotName(Path file, long term, long index) {
     /** Lists the snapshots in a directory from file names alone, newest first. */
     public static List<SnapshotName> in(Path directory) throws IOException {
         List<SnapshotName> found = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*")) {
-            for (Path file : files) {
-                Matcher name = NAME.matcher(file.getFileName().toString());
-                if (name.matches()) {
-                    found.add(new SnapshotName(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
-                }
+        for (Path file : FileTree.list(directory, "snapshot.*")) {
+            Matcher name = NAME.matcher(file.getFileName().toString());
+            if (name.matches()) {
+                found.add(new SnapshotName(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
             }
         }
         found.sort(Comparator.comparingLong(SnapshotName::index).reversed());

@@ -3,6 +3,8 @@ package io.dsfm.ratis.core.sim;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -117,7 +119,8 @@ final class SimClient {
         bytes.write(hash & 0x7f);
         bytes.write(number);
         node.host.ask(clientId, number, simulation.scenario.asked(clientId, number));
-        inputs.add(new Input.Submit(clientId, sessionId, number, first - 1L, false, offset, 2));
+        inputs.add(new Input.Submit(
+                clientId, sessionId, number, first - 1L, false, offset, 2, ReleaseLevel.LOCAL, Owner.NONE, null, ""));
     }
 
     void onOutcome(Outcome outcome, byte newStatus) {

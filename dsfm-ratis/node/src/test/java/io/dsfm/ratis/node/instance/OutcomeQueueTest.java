@@ -8,6 +8,8 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeListener;
 import io.dsfm.ratis.core.OutcomeRun;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.ResultRun;
 import java.util.ArrayList;
@@ -24,7 +26,8 @@ final class OutcomeQueueTest implements OutcomeListener {
         byte[] payload = new byte[8];
         List<Input> inputs = new ArrayList<>(List.of(new Input.OpenSession(1, 1)));
         for (long number = 1; number <= 8; number++) {
-            inputs.add(new Input.Submit(1, 1, number, 0, false, 0, payload.length));
+            inputs.add(new Input.Submit(
+                    1, 1, number, 0, false, 0, payload.length, ReleaseLevel.LOCAL, Owner.NONE, null, ""));
         }
         new Replica(new Echo(0), 1_024).executePacked(InputBatch.of(1, 1, 1, inputs, payload), this);
     }

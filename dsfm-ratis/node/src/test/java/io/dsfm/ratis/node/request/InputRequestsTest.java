@@ -55,12 +55,12 @@ final class InputRequestsTest {
     @Test
     void resentAbandonedAndReusedNumbersAreNotAmbiguous() {
         List<Input> inputs = List.of(
-                new Input.Submit(7, 1, 2, 0, false, 1, 1), // too early
-                new Input.Submit(7, 1, 1, 0, false, 0, 1),
+                new Input.Submit(7, 1, 2, 0, false, 1, 1, ReleaseLevel.LOCAL, Owner.NONE, null, ""), // too early
+                new Input.Submit(7, 1, 1, 0, false, 0, 1, ReleaseLevel.LOCAL, Owner.NONE, null, ""),
                 new Input.FireTimers(1),
-                new Input.Submit(7, 1, 1, 0, false, 2, 1),
-                new Input.Submit(7, 1, 2, 0, false, 1, 1),
-                new Input.Submit(7, 1, 2, 0, true, 0, 0));
+                new Input.Submit(7, 1, 1, 0, false, 2, 1, ReleaseLevel.LOCAL, Owner.NONE, null, ""),
+                new Input.Submit(7, 1, 2, 0, false, 1, 1, ReleaseLevel.LOCAL, Owner.NONE, null, ""),
+                new Input.Submit(7, 1, 2, 0, true, 0, 0, ReleaseLevel.LOCAL, Owner.NONE, null, ""));
 
         assertThat(InputRequests.requests(InputBatch.of(1, 1, 1, inputs, PAYLOADS)))
                 .extracting(request ->

@@ -68,7 +68,8 @@ final class AcceptedPeerTest {
     @Test
     void aHelloCarriesTheAddressesForClientsUnlessItIsOlder() throws Exception {
         Hello plain = new Hello("g", "n2", "n1", "same");
-        Hello declaring = plain.with(new ClientAddresses("n2:8000", "localhost:8102"), "");
+        ClientAddresses addresses = new ClientAddresses("n2:8000", "localhost:8102");
+        Hello declaring = new Hello("g", "n2", "n1", "same", "", 0, 0, false, addresses, Claim.IMPLIED, 0, "");
 
         assertThat(Hello.decode(declaring.encode())).isEqualTo(declaring);
         assertThat(Hello.decode(cut(plain.encode(), LATEST_FIELDS_BYTES))).isEqualTo(plain);
@@ -107,35 +108,29 @@ final class AcceptedPeerTest {
 
     @Test
     void turnsAwayANodeThatRunsAnotherVersionOfTheApplicationAndSaysWhichHasWhich() {
-        assertThat(answer(new Hello("g", "n2", "n1", "same", "kv", 2, Introduction.NONE), "n1", "n2"))
+        assertThat(answer(introduced("n2", "n1", "kv", 2, Introduction.NONE), "n1", "n2"))
                 .contains(
                         "n1 has application kv with specification version 1",
                         "n2 has application kv with specification version 2")
-                .isEqualTo(
-                        answer(new Hello("g", "n1", "n2", "same", "kv", 1, 7), "n2", "n1", "kv", 2, Introduction.NONE));
-        assertThat(answer(new Hello("g", "n2", "n1", "same", "ledger", 1, 7), "n1", "n2"))
-                .contains("n2 has application ledger");
+                .isEqualTo(answer(introduced("n1", "n2", "kv", 1, 7), "n2", "n1", "kv", 2, Introduction.NONE));
+        assertThat(answer(introduced("n2", "n1", "ledger", 1, 7), "n1", "n2")).contains("n2 has application ledger");
     }
 
     /** One of them is behind an entry at which the group has changed its version, or the other is before it. */
     @Test
     void welcomesANodeWithDataOfTheGroupWhicheverVersionItHasComeTo() {
-        assertThat(answer(new Hello("g", "n2", "n1", "same", "kv", 2, 7), "n1", "n2"))
-                .isEqualTo("welcome");
-        assertThat(answer(
-                        new Hello("g", "n2", "n1", "same", "kv", Introduction.ANY_VERSION, Introduction.NONE),
-                        "n1",
-                        "n2"))
+        assertThat(answer(introduced("n2", "n1", "kv", 2, 7), "n1", "n2")).isEqualTo("welcome");
+        assertThat(answer(introduced("n2", "n1", "kv", Introduction.ANY_VERSION, Introduction.NONE), "n1", "n2"))
                 .as("a node without data that has several versions")
                 .isEqualTo("welcome");
     }
 
     @Test
     void turnsAwayANodeWithDataOfAnotherGroupOfTheSameName() {
-        assertThat(answer(new Hello("g", "n2", "n1", "same", "kv", 1, 8), "n1", "n2"))
+        assertThat(answer(introduced("n2", "n1", "kv", 1, 8), "n1", "n2"))
                 .contains("group id mismatch", "n1 has group id 0000000000000007", "n2 has")
                 .doesNotContain("empty");
-        assertThat(answer(new Hello("g", "n2", "n1", "same", "kv", 1, Introduction.NONE), "n1", "n2"))
+        assertThat(answer(introduced("n2", "n1", "kv", 1, Introduction.NONE), "n1", "n2"))
                 .as("a node without data has to ask")
                 .isEqualTo("welcome");
     }
@@ -191,5 +186,10 @@ final class AcceptedPeerTest {
 
         @Override
         public void onLinkDown(String node) {}
+    }
+
+    private static Hello introduced(String from, String to, String application, int version, long id) {
+        return new Hello(
+                "g", from, to, "same", application, version, id, false, ClientAddresses.UNKNOWN, Claim.IMPLIED, 0, "");
     }
 }

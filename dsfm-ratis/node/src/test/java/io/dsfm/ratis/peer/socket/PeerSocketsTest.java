@@ -271,7 +271,7 @@ final class PeerSocketsTest {
                 assertThat(nextKind(outbound)).isEqualTo(Frame.TELL);
                 assertThat(inbound.getInputStream().available()).isZero();
             }
-            try (Socket inbound = call(HelloCheck.hello(earlier, Introduction.UNKNOWN))) {
+            try (Socket inbound = call(earlier.with(Introduction.UNKNOWN, earlier.addresses(), earlier.secret()))) {
                 first.tellBack("n2", PeerMessage.PROGRESS, new byte[] {7});
                 assertThat(nextKind(inbound)).isEqualTo(Frame.TELL);
             }

@@ -121,7 +121,7 @@ final class RecordReaderTest {
 
     private static List<Long> entries(Path file) throws Exception {
         List<Long> indices = new ArrayList<>();
-        try (SegmentFile segment = SegmentFile.open(file).orElseThrow()) {
+        try (SegmentFile segment = new SegmentFile(SegmentName.of(file).orElseThrow())) {
             segment.read(entry -> indices.add(entry.index()));
         }
         return indices;

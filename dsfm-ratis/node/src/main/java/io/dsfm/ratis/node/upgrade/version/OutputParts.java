@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.upgrade.version;
 
+import io.dsfm.ratis.core.Output;
 import io.dsfm.ratis.core.OutputReader;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
@@ -21,14 +22,14 @@ public final class OutputParts {
             reader.nextEvent((type, payload) -> events.add(new Event(type, bytes(payload))));
         }
         List<TimerChange> timers = new ArrayList<>();
-        reader.timers(new OutputReader.TimerReader() {
+        reader.timers(new Output.Timers() {
             @Override
-            public void onSchedule(long timerId, long deadlineNanos) {
+            public void schedule(long timerId, long deadlineNanos) {
                 timers.add(new TimerChange(timerId, true, deadlineNanos));
             }
 
             @Override
-            public void onCancel(long timerId) {
+            public void cancel(long timerId) {
                 timers.add(new TimerChange(timerId, false, 0));
             }
         });

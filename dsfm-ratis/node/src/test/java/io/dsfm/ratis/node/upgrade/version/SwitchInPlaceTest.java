@@ -8,6 +8,8 @@ import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.KeyStorage;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.jar.VariantJar;
@@ -53,7 +55,18 @@ final class SwitchInPlaceTest {
         }
 
         Log pay() {
-            return append(new Input.Submit(7, session.get(), replica.sequence() + 1, 0, false, 0, 3));
+            return append(new Input.Submit(
+                    7,
+                    session.get(),
+                    replica.sequence() + 1,
+                    0,
+                    false,
+                    0,
+                    3,
+                    ReleaseLevel.LOCAL,
+                    Owner.NONE,
+                    null,
+                    ""));
         }
 
         Log activate(int from, int to) {

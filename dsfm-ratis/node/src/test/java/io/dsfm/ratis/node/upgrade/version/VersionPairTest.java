@@ -80,7 +80,20 @@ final class VersionPairTest {
     }
 
     private InputBatch submit(long number, String input) {
-        return batch(new Input.Submit(CLIENT, 1, number, number - 1, false, 0, input.length()), input);
+        return batch(
+                new Input.Submit(
+                        CLIENT,
+                        1,
+                        number,
+                        number - 1,
+                        false,
+                        0,
+                        input.length(),
+                        ReleaseLevel.LOCAL,
+                        Owner.NONE,
+                        null,
+                        ""),
+                input);
     }
 
     private InputBatch batch(Input input, String bytes) {
