@@ -6,7 +6,6 @@ public interface ArbiterEffects {
     /** Delivers the outcomes chosen as results, once per position and in position order. */
     void first(OutcomeRun results);
 
-    /** Reports that two instances disagree. */
     void divergence(Divergence divergence);
 
     /** Requests a rebuild of an instance, which then returns through {@link Arbiter#tryReadmit}. */

@@ -90,7 +90,6 @@ final class ByteLog {
         }
     }
 
-    /** Removes the bytes from an address on. */
     void truncate(long address) {
         if (address < end) {
             byte[] kept = new byte[chunkBytes];

@@ -16,7 +16,6 @@ public record EntryId(long term, long index) implements Comparable<EntryId> {
         return byTerm != 0 ? byTerm : Long.compare(index, other.index);
     }
 
-    /** Returns the more up-to-date of two ids. */
     public static EntryId newest(EntryId one, EntryId other) {
         return one.compareTo(other) >= 0 ? one : other;
     }

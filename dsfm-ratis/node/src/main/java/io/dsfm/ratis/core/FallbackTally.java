@@ -18,7 +18,6 @@ public final class FallbackTally {
     private boolean hasTimer;
     private long checkedSequence;
 
-    /** Records a fallback. */
     public void add(Outcome fallback, Throwable cause) {
         lastSequence = Objects.requireNonNull(fallback.response()).sequence();
         hasTimer |= fallback.kind() == OutcomeKind.TIMER_FIRED;

@@ -46,7 +46,6 @@ public sealed interface Input {
      */
     record OpenSession(long clientId, long correlationId, Owner owner) implements Input {
 
-        /** Creates the input without an owner. */
         public OpenSession(long clientId, long correlationId) {
             this(clientId, correlationId, Owner.NONE);
         }
@@ -55,7 +54,6 @@ public sealed interface Input {
     /** Keeps a session from expiring. */
     record KeepAlive(long clientId, long sessionId, Owner owner) implements Input {}
 
-    /** Closes a session. */
     record CloseSession(long clientId, long sessionId, Owner owner) implements Input {}
 
     /**
@@ -65,10 +63,8 @@ public sealed interface Input {
      */
     record FireTimers(int limit) implements Input {}
 
-    /** Replaces the replicated settings. */
     record ChangeSettings(Settings settings) implements Input {}
 
-    /** Replaces the limits for idempotency keys. */
     record ChangeKeyLimits(KeyLimits limits) implements Input {}
 
     /**
@@ -86,7 +82,6 @@ public sealed interface Input {
      */
     record Activate(int from, int to, long jar) implements Input {
 
-        /** Activates a version without naming a jar. */
         public Activate(int from, int to) {
             this(from, to, DeployedJars.CONFIGURED);
         }

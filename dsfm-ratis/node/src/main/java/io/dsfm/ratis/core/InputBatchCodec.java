@@ -69,7 +69,6 @@ public final class InputBatchCodec {
         return isRunning ? new Input.Running((int) entry.getLong(at + 9)) : null;
     }
 
-    /** Returns the encoded size of an input. */
     public static int sizeBytes(Input input) {
         return input instanceof Input.Submit submit
                 ? submitBytes(submit.owner(), submit.key(), submit.caller(), submit.length())

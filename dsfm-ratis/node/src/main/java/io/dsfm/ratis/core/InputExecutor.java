@@ -62,7 +62,6 @@ final class InputExecutor {
         this.dueDigest = dueDigest;
     }
 
-    /** Starts an entry. */
     void onEntry() {
         results.endRun();
         if (hasSkips()) {

@@ -208,7 +208,6 @@ public final class InputReader {
         return timestampNanos;
     }
 
-    /** Returns the current input as an object. */
     public Input input() {
         return other != null
                 ? other

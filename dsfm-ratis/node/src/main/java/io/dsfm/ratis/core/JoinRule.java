@@ -117,7 +117,6 @@ public class JoinRule {
         return pollId;
     }
 
-    /** Records a node's reply to round {@code repliedPollId}. */
     public void onReply(int node, long repliedPollId, Reply reply) {
         hasData[node] = reply.status != JoinStatus.NEW;
         emptyIds[node] = hasData[node] ? 0 : reply.directoryId;

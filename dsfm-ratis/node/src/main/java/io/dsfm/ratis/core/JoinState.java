@@ -26,7 +26,6 @@ public record JoinState(
     /** The id of every group that was created before group ids existed. */
     public static final long FIRST_FORMAT = 1;
 
-    /** Copies {@code founders}. */
     public JoinState {
         founders = Set.copyOf(founders);
     }

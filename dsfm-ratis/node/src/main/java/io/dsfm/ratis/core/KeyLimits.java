@@ -20,7 +20,6 @@ public record KeyLimits(
     /** The largest limit that a member with keys on its heap can be configured with. */
     private static final long HEAP_BYTES_MAX = 4L << 30;
 
-    /** Rejects values below 1, and a minimum above the maximum. */
     public KeyLimits {
         if (minRetentionNanos < 1
                 || retentionNanos < minRetentionNanos

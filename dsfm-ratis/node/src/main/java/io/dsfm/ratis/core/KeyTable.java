@@ -105,7 +105,6 @@ final class KeyTable {
         return limits;
     }
 
-    /** Replaces the limits. */
     void limit(KeyLimits changed, long nowNanos) {
         isUsed = true;
         if (changed.minRetentionNanos() > limits.minRetentionNanos()) {

@@ -10,7 +10,6 @@ package io.dsfm.ratis.core;
  */
 public record MachineCall(Kind kind, long term, long index, long position, long sequence) {
 
-    /** What the state machine was called for. */
     public enum Kind {
         INPUT,
         TIMER,

@@ -247,7 +247,6 @@ final class MachineSlot {
         }
     }
 
-    /** Executes an input and finishes its output. */
     void execute(InputContext context, ByteBuffer input, Output output) {
         try {
             machine.execute(context, input, output);

@@ -46,7 +46,6 @@ final class OutcomeChooser {
         }
     }
 
-    /** Scores the outcomes of a node's only instance. */
     void countUncontested(OutcomeRun run) {
         if (run.isNewResult()) {
             leadTimes[0].onWins(run.size());
@@ -72,7 +71,6 @@ final class OutcomeChooser {
         return -1;
     }
 
-    /** Records that the result at this position was chosen. */
     void onDecided(long decided) {
         if (policy instanceof ReleasePolicy.Sticky sticky && decided % sticky.window() == 0) {
             for (int i = 0; i < windowWins.length; i++) {

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Output implements Outputs {
 
-    /** Receives timer operations. */
     public interface Timers {
         /** Ignores all operations, for a machine whose timers are kept elsewhere. */
         Timers IGNORED = new Timers() {
@@ -160,7 +159,6 @@ public final class Output implements Outputs {
         return toByteArray();
     }
 
-    /** Ends the input. */
     void finish() {
         isOpen = false;
         if (misuse != null) {

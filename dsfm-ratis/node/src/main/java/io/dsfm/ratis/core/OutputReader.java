@@ -78,7 +78,6 @@ public final class OutputReader {
         return rest;
     }
 
-    /** Receives events. */
     @FunctionalInterface
     public interface EventReader {
         void onEvent(int type, ByteBuffer payload);

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public class ReleaseGate {
 
-    /** A run of outcomes with its release level and release state. */
     static final class Held {
         private final OutcomeRun run;
         private final ReleaseLevel level;
@@ -101,7 +100,6 @@ public class ReleaseGate {
         advance();
     }
 
-    /** Advances the commit index. */
     public void onCommitted(long index) {
         if (index <= commitIndex) {
             return;
@@ -130,13 +128,11 @@ public class ReleaseGate {
         advance();
     }
 
-    /** Updates whether this node holds the leader lease. */
     public void onLease(boolean isHeld) {
         hasLease = isLeader && isHeld;
         advance();
     }
 
-    /** Records a leader change. */
     public void onLeader(long newTerm, boolean leads) {
         term = newTerm;
         isLeader = leads;
@@ -218,7 +214,6 @@ public class ReleaseGate {
         }
     }
 
-    /** Returns the next outcome to release. */
     @Nullable
     Held next(ArrayDeque<Held> inOrder) {
         return inOrder.peek();

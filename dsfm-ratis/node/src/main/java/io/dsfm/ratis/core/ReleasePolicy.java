@@ -15,7 +15,6 @@ public sealed interface ReleasePolicy {
      * @param window the number of outcomes per window
      */
     record Sticky(int window) implements ReleasePolicy {
-        /** Rejects an empty window. */
         public Sticky {
             if (window < 1) {
                 throw new IllegalArgumentException("invalid window: window=" + window + ", accepted: 1 or more");
@@ -25,7 +24,6 @@ public sealed interface ReleasePolicy {
 
     /** Uses the first outcome on which the given number of instances agree. */
     record Agree(int instances) implements ReleasePolicy {
-        /** Rejects a count below 1. */
         public Agree {
             if (instances < 1) {
                 throw new IllegalArgumentException("at least one instance must agree: instances=" + instances);

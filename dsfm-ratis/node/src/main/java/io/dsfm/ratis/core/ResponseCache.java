@@ -73,7 +73,6 @@ final class ResponseCache {
         return true;
     }
 
-    /** Appends the next response. */
     void add(Response response) {
         requireNext(response.requestNumber());
         ring.add(response);

@@ -110,7 +110,6 @@ final class ResponseRing {
         objects[slot(response.requestNumber())] = response;
     }
 
-    /** Removes the responses from {@code number} on. */
     void truncate(long number) {
         while (nextNumber > number) {
             nextNumber--;

@@ -66,7 +66,6 @@ final class ResultHistory {
         firstPosition = position + 1;
     }
 
-    /** Whether the result at a decided position is known to be a fallback. */
     boolean isFallback(long position) {
         return position <= lastFallback && fallbacks.contains(position);
     }

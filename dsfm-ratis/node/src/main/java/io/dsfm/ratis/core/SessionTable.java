@@ -95,7 +95,6 @@ class SessionTable {
         return session == null || session.owner.agreesWith(sender);
     }
 
-    /** Sets the owner of the session's client id. */
     void setOwner(Session session, Owner owner) {
         if (session.owner.equals(owner)) {
             return;
@@ -362,7 +361,6 @@ class SessionTable {
         }
     }
 
-    /** Reads the output of {@link #writeTo}. */
     void readFrom(DataInputStream in, SnapshotFormat format) throws IOException {
         boolean withKeys = format.hasKeys();
         hasOwners = withKeys ? readFlag(in) : format == SnapshotFormat.WITH_OWNERS;

@@ -20,7 +20,6 @@ public record Settings(
     /** The settings in effect until a leader appends others. */
     public static final Settings INITIAL = new Settings(3_600_000_000_000L, 10_000, 4_096, 16 << 20, 1_000);
 
-    /** Rejects values below 1. */
     public Settings {
         if (sessionTimeoutNanos < 1
                 || sessionsMax < 1

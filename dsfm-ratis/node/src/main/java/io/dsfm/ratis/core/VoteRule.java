@@ -47,7 +47,6 @@ public class VoteRule {
     /** The applied index of a candidate that declares itself unfit to lead. */
     public static final long UNFIT = -2;
 
-    /** The verdict on a vote request. */
     public enum Verdict {
         /** This rule has no objection. Raft's own conditions still apply. */
         GRANTED("no objection"),
@@ -65,7 +64,6 @@ public class VoteRule {
             this.reason = reason;
         }
 
-        /** Returns the reason for log messages. */
         public String reason() {
             return reason;
         }

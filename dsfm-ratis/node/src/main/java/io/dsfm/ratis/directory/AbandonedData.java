@@ -51,7 +51,6 @@ public final class AbandonedData {
                 : List.of();
     }
 
-    /** Throws if the directory is marked. */
     static void requireNone(Path directory) throws IOException, DamagedDataException {
         if (Files.exists(directory.resolve(FILE))) {
             throw DamagedDataException.abandoned(directory.resolve(FILE), describe(directory), remedy(directory));

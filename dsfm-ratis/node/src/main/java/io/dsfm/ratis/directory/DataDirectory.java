@@ -168,7 +168,6 @@ public final class DataDirectory implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the directory's path. */
     public Path path() {
         return path;
     }

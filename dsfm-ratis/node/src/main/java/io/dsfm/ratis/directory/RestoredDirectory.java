@@ -82,7 +82,6 @@ public final class RestoredDirectory implements AutoCloseable {
         return Files.exists(directory.resolve(UNFINISHED)) && !Files.exists(directory.resolve(DataIdentity.FILE));
     }
 
-    /** Returns the directory's path. */
     public Path path() {
         return config.dataDirectory();
     }

@@ -36,7 +36,6 @@ public final class DiskFault {
         return what + (isFull(failure) ? ": the disk is full" : "") + (what.contains(reason) ? "" : ": " + reason);
     }
 
-    /** The innermost cause of a failure. */
     public static Throwable rootCause(Throwable failure) {
         return causes(failure).reduce((outer, inner) -> inner).orElseThrow();
     }

@@ -19,7 +19,6 @@ final class Connections {
     private final AtomicInteger count = new AtomicInteger();
     private final Set<ConnectionAdapter> open = ConcurrentHashMap.newKeySet();
 
-    /** The decision on a new connection. */
     enum Admission {
         /** Serve it. */
         ACCEPTED,

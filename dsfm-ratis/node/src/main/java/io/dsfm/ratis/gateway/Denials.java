@@ -67,7 +67,6 @@ public final class Denials {
         warning.log(LOG, Level.WARN, text(right) + name, "permission denied: " + detail);
     }
 
-    /** Returns the total number of denials. */
     public long count() {
         return meters.values().stream().mapToLong(Meter::getCount).sum();
     }

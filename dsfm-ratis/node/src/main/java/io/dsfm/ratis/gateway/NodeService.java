@@ -137,13 +137,11 @@ public interface NodeService {
     /** Adds flow control credit to a subscription, up to a total of {@code maxBytes}. */
     void credit(long subscriptionId, long bytes, long maxBytes, StreamSink sink);
 
-    /** Cancels one subscription. */
     void unsubscribe(long subscriptionId, StreamSink sink);
 
     /** Cancels all subscriptions of a closed connection. */
     void unsubscribe(StreamSink sink);
 
-    /** Returns the node's full status. */
     CompletableFuture<Status> status();
 
     /** Returns the status without its expensive parts, the digests and metrics. */
@@ -165,7 +163,6 @@ public interface NodeService {
                 new RefusedException(RefusalReason.FAILED, "this node does not support membership changes"));
     }
 
-    /** Reads a service's tables. */
     default CompletableFuture<TablePage> readTables(TableRequest request) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot read tables"));
     }

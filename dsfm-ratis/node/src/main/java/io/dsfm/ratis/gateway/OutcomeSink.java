@@ -46,7 +46,6 @@ public interface OutcomeSink {
     /** Reports that a session requested on this connection is open. */
     void onSessionOpened(SessionOpened opened);
 
-    /** Sends the buffered results. */
     void flush();
 
     /** Reports that an accepted request failed to enter the log. */

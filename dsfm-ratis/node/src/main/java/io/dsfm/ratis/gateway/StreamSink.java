@@ -11,7 +11,6 @@ import io.dsfm.ratis.proto.Subscribed;
  */
 public interface StreamSink {
 
-    /** Confirms a subscription. */
     void onSubscribed(Subscribed subscribed);
 
     /**

@@ -53,7 +53,6 @@ final class SubmitGate {
         return !clients.isEmpty();
     }
 
-    /** Returns the ids of the clients that have used this connection. */
     long[] clients() {
         return clients.keySet().stream().mapToLong(Long::longValue).toArray();
     }

@@ -89,7 +89,6 @@ final class Subscriptions implements StreamSink {
         }
     }
 
-    /** Caps the credit that a client grants. */
     private long bounded(long creditBytes) {
         return creditBytes < 0 ? creditMax() : Math.min(creditBytes, creditMax());
     }

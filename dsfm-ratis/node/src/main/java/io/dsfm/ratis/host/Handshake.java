@@ -53,12 +53,10 @@ public record Handshake(
     private static final String SETTING = "settings.";
     private static final String JAR = "jar";
 
-    /** Returns a copy that offers shared memory. */
     Handshake offering(String file) {
         return new Handshake(application, variant, settings, outputBytesMax, file, jar);
     }
 
-    /** Encodes the handshake into {@code message}. */
     public Message write(Message message) {
         Map<String, String> pairs = new LinkedHashMap<>();
         pairs.put(PROTOCOL, Integer.toString(VERSION));

@@ -60,7 +60,6 @@ final class Host {
         return machine instanceof Revertible;
     }
 
-    /** Handles one message. */
     void on(Message message) throws IOException {
         if (message.type() == MessageType.RESET) {
             reset();

@@ -79,7 +79,6 @@ public final class JvmFlags {
                 .toList();
     }
 
-    /** Returns the flags that a child JVM gets on this Java version. */
     public static List<String> required(int javaVersion) {
         List<String> flags = new ArrayList<>(OPENS);
         if (javaVersion >= NATIVES_SINCE) {

@@ -80,7 +80,6 @@ public final class Message {
         return readText(readLength());
     }
 
-    /** Reads what {@link #putPairs} wrote. */
     public Map<String, String> readPairs() throws IOException {
         Map<String, String> pairs = new LinkedHashMap<>();
         for (int left = readLength(); left > 0; left--) {
@@ -108,14 +107,12 @@ public final class Message {
         return text;
     }
 
-    /** Reads the remaining bytes. */
     public byte[] readBytes() {
         byte[] bytes = new byte[body.remaining()];
         body.get(bytes);
         return bytes;
     }
 
-    /** Whether appending {@code more} bytes would exceed {@code max}. */
     boolean isTooLong(int more, int max) {
         return more > max - body.position();
     }

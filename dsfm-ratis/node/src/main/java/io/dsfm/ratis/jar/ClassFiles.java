@@ -21,12 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClassFiles implements Closeable {
 
-    /** A class file, and the jar or directory that contains it. */
     record ClassFile(byte[] bytes, URL location, @Nullable Manifest manifest) {}
 
     private final Map<String, JarFile> jars = new HashMap<>();
 
-    /** Reads a class file, given its URL and its path in the jar or directory. */
     synchronized ClassFile read(URL url, String path) throws IOException {
         URLConnection connection = url.openConnection();
         connection.setUseCaches(false);

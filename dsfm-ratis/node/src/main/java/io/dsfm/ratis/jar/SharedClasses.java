@@ -13,7 +13,6 @@ final class SharedClasses {
 
     private SharedClasses() {}
 
-    /** Whether the class is part of the state machine API. */
     static boolean isApi(String name) {
         return name.lastIndexOf('.') == API.length() && name.startsWith(API);
     }

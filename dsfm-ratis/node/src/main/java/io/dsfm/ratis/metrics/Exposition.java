@@ -85,7 +85,6 @@ public final class Exposition {
         add(metric, labelValue, value, Map.of());
     }
 
-    /** Adds a value with further labels. */
     public void add(NodeMetric metric, String labelValue, double value, Map<String, String> more) {
         Labels labels = labels(metric.label(), labelValue);
         for (Map.Entry<String, String> label : more.entrySet()) {

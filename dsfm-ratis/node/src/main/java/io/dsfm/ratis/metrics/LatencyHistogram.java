@@ -39,7 +39,6 @@ public final class LatencyHistogram implements Metric, Counting {
         return BOUNDS_NANOS.clone();
     }
 
-    /** Returns the count of each bucket. */
     public long[] counts() {
         long[] copy = new long[counts.length()];
         Arrays.setAll(copy, counts::get);

@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 /** A message that can be serialized straight into a network's buffer. */
 public interface PeerBody {
 
-    /** The serialized size. */
     int sizeBytes();
 
     /** Serializes the message into a buffer that has exactly {@link #sizeBytes} remaining. */

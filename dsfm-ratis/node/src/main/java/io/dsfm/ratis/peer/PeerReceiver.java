@@ -29,13 +29,11 @@ public interface PeerReceiver {
         return onAsk(from, message, bytes);
     }
 
-    /** Handles a one-way message. */
     void onTell(String from, PeerMessage message, byte[] body);
 
     /** A node has data for a group of the same name, whether or not its handshake succeeds. */
     default void onData(String node) {}
 
-    /** The link to the node is up. */
     void onLinkUp(String node);
 
     /** The node's last known address refuses connections, so its process has exited. */

@@ -23,7 +23,6 @@ public enum Durability {
     /** The status metric that reports the durability: 1 for {@link #SYNCED}, otherwise 0. */
     public static final String METRIC = "log.forced";
 
-    /** The durability of nodes in this process. */
     public static Durability ofProcess() {
         String name = System.getProperty(PROPERTY);
         return name == null ? SYNCED : parse(PROPERTY, name);

@@ -21,7 +21,6 @@ public final class LeaderLease {
     /** For each follower, the send time of the newest request that it has acknowledged. */
     private final Map<String, Long> heardNanos = new ConcurrentHashMap<>();
 
-    /** Creates the lease for a group with this many other nodes. */
     public LeaderLease(int others) {
         this.others = others;
     }

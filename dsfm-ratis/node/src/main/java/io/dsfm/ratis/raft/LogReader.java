@@ -28,6 +28,5 @@ public interface LogReader {
     /** The index of the last entry, inclusive. */
     long lastIndex();
 
-    /** The commit index known to this node. */
     long committedIndex();
 }

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface LogWriter {
 
-    /** The outcome of an append. */
     enum Fate {
         /** The entry is committed. */
         COMMITTED,
@@ -25,7 +24,6 @@ public interface LogWriter {
     /** Whether this node is the leader, ready or not. */
     boolean isLeader();
 
-    /** The current term. */
     long term();
 
     /** Whether this node is the leader and has applied all entries of earlier terms. */

@@ -20,7 +20,6 @@ public record MemberList(long index, List<Member> voters, List<Member> observers
     /** The index of a list that comes from the configuration files. */
     public static final long OF_CONFIGURATION = 0;
 
-    /** Copies the lists. */
     public MemberList {
         voters = List.copyOf(voters);
         observers = List.copyOf(observers);

@@ -34,12 +34,10 @@ public interface PeerListener {
     /** A node has data for a group of the same name, whether or not its handshake succeeds. */
     default void onData(String node) {}
 
-    /** The link to the node is up. */
     void onLinkUp(String node);
 
     /** The node's last known address refuses connections, so its process has exited. */
     void onGone(String node);
 
-    /** The link to the node is down. */
     void onLinkDown(String node);
 }

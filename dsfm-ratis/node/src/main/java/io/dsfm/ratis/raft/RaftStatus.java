@@ -18,7 +18,6 @@ public interface RaftStatus {
         LISTENER
     }
 
-    /** This node's id. */
     String self();
 
     long term();

@@ -13,7 +13,6 @@ public final class Processors {
         return areFew(Runtime.getRuntime().availableProcessors());
     }
 
-    /** Whether this many cores count as few. */
     public static boolean areFew(int processors) {
         return processors <= FEW;
     }

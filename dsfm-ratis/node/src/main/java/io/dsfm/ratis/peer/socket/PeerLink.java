@@ -271,7 +271,6 @@ final class PeerLink {
         return Objects.requireNonNull(receiver);
     }
 
-    /** Handles one connection. */
     private final class Handler extends SimpleChannelInboundHandler<ByteBuf> {
 
         @Override

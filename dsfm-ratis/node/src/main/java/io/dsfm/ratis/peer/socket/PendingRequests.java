@@ -25,7 +25,6 @@ final class PendingRequests {
     /** When the last reply or keep-alive from the node arrived. */
     private volatile long heardNanos = System.nanoTime();
 
-    /** A request and the connection on which it was sent. */
     record Request(long id, PeerMessage message, Channel channel, long sentNanos, CompletableFuture<byte[]> answer) {
 
         /** Whether the request may be slow to transmit or process. */

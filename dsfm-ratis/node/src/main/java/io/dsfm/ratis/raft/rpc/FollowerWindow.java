@@ -62,7 +62,6 @@ final class FollowerWindow {
         return sent;
     }
 
-    /** Whether the request belongs to the current epoch. */
     boolean isCurrent(Sent sent) {
         return sent.epoch() == epoch;
     }
@@ -80,7 +79,6 @@ final class FollowerWindow {
         }
     }
 
-    /** The lower of {@code next} and the first unanswered index. */
     long firstUnanswered(long next) {
         Sent first = unanswered.peek();
         return first == null ? next : Math.min(first.firstIndex(), next);

@@ -101,7 +101,6 @@ final class PipelinedLogAppender extends LogAppenderBase implements EarlyCommit.
 
     private volatile long confirmedRound;
 
-    /** A completed request, with its serialized reply or its failure. */
     private record Completed(
             Sent sent, byte @Nullable [] reply, @Nullable Throwable failure) {}
 

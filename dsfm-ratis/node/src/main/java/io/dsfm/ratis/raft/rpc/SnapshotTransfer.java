@@ -41,7 +41,6 @@ final class SnapshotTransfer {
         /** Waits for the link to come up; returns false if the transfer should be abandoned. */
         boolean awaitLink() throws IOException;
 
-        /** A chunk was acknowledged. */
         void onAnswered();
     }
 

@@ -50,7 +50,6 @@ final class FileWindow {
         return bytes;
     }
 
-    /** Whether all bytes from this position to the end of the file are zero. */
     boolean isZeroFrom(long position) throws IOException {
         long at = position;
         while (at(at) == 0) {

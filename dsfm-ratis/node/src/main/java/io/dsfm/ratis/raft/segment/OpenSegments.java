@@ -139,7 +139,6 @@ public final class OpenSegments implements Closeable {
         return new SegmentEnd(last[0], "", wasStopped[0]);
     }
 
-    /** Returns the segment that was read last. */
     public Path lastRead() {
         return Objects.requireNonNull(lastRead, "nothing was read");
     }

@@ -129,7 +129,6 @@ final class RecordReader {
         return torn;
     }
 
-    /** Formats the position for messages. */
     String where() {
         return ", at byte " + position;
     }

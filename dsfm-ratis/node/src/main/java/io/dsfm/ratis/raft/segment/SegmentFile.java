@@ -29,7 +29,6 @@ public final class SegmentFile implements Closeable {
         this.channel = FileChannel.open(name.path(), StandardOpenOption.READ);
     }
 
-    /** Receives entries. */
     @FunctionalInterface
     public interface EntryReader {
         /** Called for each entry; returns false to stop reading. */

@@ -57,7 +57,6 @@ final class HdrReservoir implements Reservoir {
         return new Times(times);
     }
 
-    /** Adapts a histogram to Dropwizard's snapshot type. */
     private static final class Times extends Snapshot {
 
         private final Histogram times;

@@ -54,7 +54,6 @@ public final class RatisSettings {
 
     private RatisSettings() {}
 
-    /** The Raft group id, derived from the group's name. */
     public static RaftGroupId groupId(String group) {
         return RaftGroupId.valueOf(RaftDirectory.id(group));
     }
@@ -93,7 +92,6 @@ public final class RatisSettings {
                 .build();
     }
 
-    /** The Ratis server's properties. */
     public static RaftProperties properties(NodeConfig config, Path storage, Durability durability) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));

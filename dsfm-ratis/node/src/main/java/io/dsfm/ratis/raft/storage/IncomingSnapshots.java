@@ -26,7 +26,6 @@ public record IncomingSnapshots(RaftDirectory directory) {
         }
     }
 
-    /** Deletes the leftovers of all transfers except one. */
     public void deleteExcept(String transferId) throws IOException {
         delete(PREFIX + "*", PREFIX + transferId);
     }

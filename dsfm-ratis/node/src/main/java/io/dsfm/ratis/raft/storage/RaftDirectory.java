@@ -18,12 +18,10 @@ import java.util.UUID;
  */
 public record RaftDirectory(Path path) {
 
-    /** The directory of {@code group} in a node's data directory. */
     public static RaftDirectory of(Path dataDirectory, String group) {
         return new RaftDirectory(dataDirectory.resolve("raft").resolve(id(group).toString()));
     }
 
-    /** Ratis's id for a group. */
     public static UUID id(String group) {
         return UUID.nameUUIDFromBytes(("dsfm:" + group).getBytes(StandardCharsets.UTF_8));
     }

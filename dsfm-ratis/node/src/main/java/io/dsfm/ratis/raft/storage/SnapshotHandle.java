@@ -27,7 +27,6 @@ public record SnapshotHandle(SnapshotName name, SingleFileSnapshotInfo info) {
         return new SnapshotHandle(name, info(name, info.getFile().getFileDigest()));
     }
 
-    /** Writes the {@link SnapshotName#checksumFile}. */
     public void saveChecksum() throws IOException {
         MD5FileUtil.saveMD5File(name.file().toFile(), info.getFile().getFileDigest());
     }
