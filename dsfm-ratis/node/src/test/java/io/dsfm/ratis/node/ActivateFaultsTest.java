@@ -8,6 +8,7 @@ import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.Progress;
@@ -225,7 +226,9 @@ final class ActivateFaultsTest extends VersionedGroup {
             Instance instance = execution.instances().get(0);
 
             VersionTrial trial = VersionedReplicas.of(instance)
-                    .tryOut(instance, new VersionTrial.Request(2, false, execution.feed(), directory));
+                    .tryOut(
+                            instance,
+                            new VersionTrial.Request(2, DeployedJars.NONE, false, execution.feed(), directory));
 
             eventually(
                     "the trial names the call",
