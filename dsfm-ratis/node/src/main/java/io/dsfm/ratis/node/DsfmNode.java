@@ -220,7 +220,7 @@ public final class DsfmNode implements AutoCloseable {
         Throwable failure = CompletableFuture.anyOf(parts.restore.outcome(), lifecycle.termination())
                 .handle((done, thrown) -> thrown)
                 .join();
-        if (lifecycle.isEnding()) {
+        if (lifecycle.state().isEnding()) {
             return false;
         }
         if (failure != null) {
@@ -237,7 +237,7 @@ public final class DsfmNode implements AutoCloseable {
      */
     public void awaitTermination() throws InterruptedException, NodeFailedException {
         try {
-            lifecycle.awaitTermination();
+            termination().get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof NodeFailedException failed) {
                 throw failed;

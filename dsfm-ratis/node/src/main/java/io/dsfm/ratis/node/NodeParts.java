@@ -70,6 +70,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,7 +130,6 @@ final class NodeParts {
     private final KeySupport compactKeySupport;
     private final Housekeeping housekeeping;
     private final List<StallWatch> stallWatches;
-    private final GracefulShutdown gracefulShutdown;
 
     /** Set by {@link #start}. */
     volatile Shadows shadows = Shadows.NONE;
@@ -167,7 +167,6 @@ final class NodeParts {
         store = new SnapshotStore(
                 stored.raft(), new SnapshotFile.Identity(config.group(), config.application(), builds.version()));
         transfers = new SnapshotTransfers(store, snapshotProblems);
-        gracefulShutdown = new GracefulShutdown(recovery, directory, stored.raft());
 
         // Execution and release
         lease = new LeaderLease(config.members().size() - 1);
@@ -211,15 +210,7 @@ final class NodeParts {
 
         // Periodic tasks
         NodeTls tls = surroundings.tls();
-        Runnable certificates = tls == null ? () -> {} : tls::poll;
-        housekeeping = new Housekeeping(
-                execution,
-                store,
-                snapshots,
-                leadership,
-                peers.snapshotPolls::executedIndex,
-                certificates,
-                System::nanoTime);
+        housekeeping = new Housekeeping(execution, store, snapshots, leadership, peers.snapshotPolls::executedIndex);
         stallWatches = execution.instances().stream()
                 .map(instance -> new StallWatch(
                         instance, execution.feed(), config.arbiter().stall()))
@@ -261,11 +252,10 @@ final class NodeParts {
         alarm.suspect(archive::changedJar);
         StreamAgent stream =
                 new StreamAgent(config.stream(), StoredState.resultsDirectory(stored.directory()), System::nanoTime);
-        ResultPublisher publisher = new ResultPublisher(stream);
+        ResultPublisher publisher = new ResultPublisher(stream, settings());
         publisher.register(metrics);
         ReleaseAgent release = new ReleaseAgent(
                 instances, feed, rules, alarm, publisher, System::nanoTime, recovery::acknowledge, fatal);
-        release.settings(settings());
         LeadLimit leadLimit = new LeadLimit(
                 instances,
                 config.limits().queuedInputs(),
@@ -354,6 +344,7 @@ final class NodeParts {
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
                 stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
                 versions.run();
+                Optional.ofNullable(surroundings.tls()).ifPresent(NodeTls::poll);
                 housekeeping.run();
             }
         };
@@ -370,16 +361,12 @@ final class NodeParts {
 
     private void registerMetrics() {
         JvmMetrics.register(metrics);
-        metrics.ofExecution(execution);
-        metrics.ofDigests(digests);
+        metrics.ofExecution(execution, digests);
         metrics.ofShadows(shadows, execution);
         metrics.ofInputPath(inputPath);
-        metrics.ofStream(execution.stream());
-        metrics.ofSnapshots(snapshotProblems, store);
-        metrics.ofElections(peers.catchUp, leaderChanges);
-        metrics.ofGroup(members, log);
+        metrics.ofStorage(stored.directory(), store, snapshotProblems);
+        metrics.ofGroup(members, log, peers.catchUp, leaderChanges);
         metrics.ofReadiness(readiness);
-        metrics.ofDisk(stored.directory());
         metrics.ofTls(surroundings.tls());
     }
 
@@ -444,6 +431,7 @@ final class NodeParts {
 
     /** After a clean {@link #close}, writes the clean-shutdown marker if every acknowledged entry is on disk. */
     void recordCleanShutdown() {
-        gracefulShutdown.recordIfClean(execution.release().released().watermark(), store.latestEntry());
+        new GracefulShutdown(recovery, stored.directory(), stored.raft())
+                .recordIfClean(execution.release().released().watermark(), store.latestEntry());
     }
 }

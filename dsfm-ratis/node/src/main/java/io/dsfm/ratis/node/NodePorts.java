@@ -76,7 +76,7 @@ final class NodePorts {
             gateway = opened;
             return opened;
         } catch (UncheckedIOException e) {
-            throw cannotListen("client-address of " + config.node(), address, e);
+            throw cannotListen("client-address of " + config.node(), address + ": " + e.getMessage());
         }
     }
 
@@ -134,16 +134,13 @@ final class NodePorts {
                     page.site(pages.pages()),
                     parts.surroundings.tls());
         } catch (UncheckedIOException e) {
-            throw cannotListen("http-address of " + parts.config.node(), address, e);
+            throw cannotListen("http-address of " + parts.config.node(), address + ": " + e.getMessage());
         }
     }
 
-    private static ConfigException cannotListen(String key, HostPort address, UncheckedIOException e) {
+    static ConfigException cannotListen(String key, String found) {
         return new ConfigException(new Problem(
-                "configuration",
-                key,
-                "found " + address + ": " + e.getMessage(),
-                "an address of this machine with a port that is free"));
+                "configuration", key, "found " + found, "an address of this machine with a port that is free"));
     }
 
     private static BackupHeader.Origin backupOrigin(NodeParts parts) {

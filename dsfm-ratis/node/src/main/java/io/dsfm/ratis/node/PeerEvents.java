@@ -27,6 +27,9 @@ final class PeerEvents implements PeerListener {
     /** The group id that clients have been told. */
     private long announcedIdentity;
 
+    /** Whether this node is the only voter, and has yet to start its first election. */
+    private boolean isElectionDeferred;
+
     PeerEvents(NodeParts parts, PeerParts peers, NodeLifecycle lifecycle, Fatal fatal) {
         this.parts = parts;
         this.peers = peers;
@@ -38,7 +41,7 @@ final class PeerEvents implements PeerListener {
     /** Called once Ratis has started and may campaign. */
     void onLogOpen() {
         peers.membership.onLogOpen();
-        peers.joinAgent.onLogOpen();
+        isElectionDeferred = parts.join.isAlone() && !canLeadAlone();
     }
 
     /** Called when this node is ready to serve as the leader of {@code term}, or is not the leader. */
@@ -106,7 +109,7 @@ final class PeerEvents implements PeerListener {
 
     private void tickJoin(boolean isSlowTick) {
         try {
-            peers.joinAgent.tick(this::onJoined);
+            tryJoin();
         } catch (IOException | UncheckedIOException e) {
             fatal.onFatal("this node cannot join its group: " + e.getMessage(), e);
         }
@@ -119,10 +122,30 @@ final class PeerEvents implements PeerListener {
         }
     }
 
-    private void onJoined() {
-        peers.membership.follow(); // enables or disables elections, before any entry can change the members
-        peers.poison.onJoined();
-        peers.appendGate.open();
+    private void tryJoin() throws IOException {
+        boolean hasJoined = parts.join.tryParticipate(
+                term -> {
+                    parts.log.elections().advanceTerm(term);
+                    peers.guard.onVoted(term, parts.config.node());
+                },
+                parts.surroundings.network().hasHeardCallers());
+        if (hasJoined) {
+            peers.membership.follow(); // enables or disables elections, before any entry can change the members
+            peers.poison.onJoined();
+            peers.appendGate.open();
+        }
+        if (isElectionDeferred && canLeadAlone() && parts.log.isStarted()) {
+            isElectionDeferred = false;
+            parts.log.elections().startFirstElection();
+        }
+        parts.join.onProgress();
+        if (hasJoined && parts.join.isFounder()) {
+            peers.rivals.onFounded(System.currentTimeMillis());
+        }
+    }
+
+    private boolean canLeadAlone() {
+        return parts.join.isParticipating() && !parts.execution.isRestoring();
     }
 
     @Override

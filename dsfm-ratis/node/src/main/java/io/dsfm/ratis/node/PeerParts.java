@@ -4,7 +4,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.node.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.coordination.FallbackProtocol;
-import io.dsfm.ratis.node.coordination.JoinAgent;
 import io.dsfm.ratis.node.coordination.JoinProtocol;
 import io.dsfm.ratis.node.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.coordination.ProgressAdapter;
@@ -17,7 +16,6 @@ import io.dsfm.ratis.node.coordination.StalenessProtocol;
 import io.dsfm.ratis.node.coordination.Ticker;
 import io.dsfm.ratis.node.election.DivisionMonitor;
 import io.dsfm.ratis.node.election.FastFailover;
-import io.dsfm.ratis.node.election.LogProbe;
 import io.dsfm.ratis.node.election.VoteGuard;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.join.Rivals;
@@ -61,7 +59,6 @@ final class PeerParts {
     final SnapshotProtocol snapshotPolls;
     final FallbackProtocol fallbacks;
     final PoisonProtocol poison;
-    final JoinAgent joinAgent;
     final RoleSampler roles;
     final Ticker ticker;
 
@@ -87,8 +84,7 @@ final class PeerParts {
         changes = new MemberChanges(
                 config.self(), members, membership, followers, network, join::excludesLegacyNodes, log, executor);
 
-        failover = new FastFailover(
-                node, members::voters, log, new LogProbe(network, log.elections()), this::isFitToLead, executor, fatal);
+        failover = new FastFailover(node, members::voters, log, network, this::isFitToLead, executor, fatal);
         DivisionMonitor division =
                 new DivisionMonitor(config, members, membership, log, Ticker.TICK_MILLIS, onRemoved, fatal);
         guard = new VoteGuard(node, members, recovery, stored.votes(), log, execution, division, failover);
@@ -117,7 +113,6 @@ final class PeerParts {
                 join::isParticipating,
                 () -> members.list().isObserver(node));
 
-        joinAgent = new JoinAgent(node, join, log, guard, network, execution, rivals);
         roles = new RoleSampler(config.self(), members, join, recovery, execution, log);
         ticker = new Ticker(executor, division, fatal);
         if (join.isParticipating()) {

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.MachineLostException;
@@ -41,12 +40,10 @@ final class RaftStarter {
             log.start();
         } catch (IOException | RuntimeException e) {
             if (find(e, BindException.class) != null) {
-                throw new ConfigException(new Problem(
-                        "configuration",
+                throw NodePorts.cannotListen(
                         "raft-address of " + config.node(),
-                        "found " + config.listening().raftAddress() + ", but cannot listen there: "
-                                + DiskFault.rootCause(e).getMessage(),
-                        "an address of this machine with a port that is free"));
+                        config.listening().raftAddress() + ", but cannot listen there: "
+                                + DiskFault.rootCause(e).getMessage());
             }
             throw explain(stored.raft(), config, e);
         }

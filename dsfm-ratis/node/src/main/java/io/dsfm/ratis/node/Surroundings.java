@@ -75,11 +75,8 @@ public record Surroundings(
 
     private static Surroundings ofSockets(NodeConfig config, String membersDigest, @Nullable NodeTls tls) {
         EventLoopGroup eventLoops = eventLoops(config);
-        return new Surroundings(
-                peerSockets(config, membersDigest, tls, eventLoops),
-                new SharedLoops(eventLoops),
-                tls,
-                Surroundings::machineNanos);
+        PeerNetwork network = peerSockets(config, membersDigest, tls, eventLoops);
+        return new Surroundings(network, new SharedLoops(eventLoops), tls, Surroundings::machineNanos);
     }
 
     /** Uses sockets for clients only; {@code network} brings its own event loops, if it needs any. */

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.config.NodeConfig.Role;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,6 +60,10 @@ public record MemberList(long index, List<Member> voters, List<Member> observers
     public boolean isObserver(String node) {
         return !observers.isEmpty()
                 && observers.stream().anyMatch(member -> member.node().equals(node));
+    }
+
+    public Optional<Member> find(String node) {
+        return all().filter(member -> member.node().equals(node)).findFirst();
     }
 
     /** All members, voters first. */

@@ -110,7 +110,7 @@ abstract class ExecutionFixture {
                 feed,
                 rules,
                 alarm,
-                new ResultPublisher(stream),
+                new ResultPublisher(stream, Settings.INITIAL),
                 System::nanoTime,
                 acknowledged -> {},
                 fatal);

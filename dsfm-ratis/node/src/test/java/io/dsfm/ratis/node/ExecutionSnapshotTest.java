@@ -151,7 +151,7 @@ final class ExecutionSnapshotTest extends ExecutionFixture {
 
         execution.release().onFarBehind(instance);
         eventually("it has stopped", () -> instance.state() == InstanceState.STOPPED);
-        instance.rebuild(instance.unsoundThrough());
+        instance.rebuild(instance.quarantine().unsoundThrough());
         eventually("it is trusted again", instance::isTrusted);
         seals.remove().run();
 

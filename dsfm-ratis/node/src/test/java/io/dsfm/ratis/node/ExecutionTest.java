@@ -167,7 +167,7 @@ final class ExecutionTest extends ExecutionFixture {
     @Timeout(60)
     void nobodyWaitsForAReleaseThreadThatHasEnded() throws Exception {
         Path snapshot = otherState();
-        execution.release().stop();
+        execution.release().stop(10_000);
 
         assertThatThrownBy(() -> restore(snapshot)).hasMessageContaining("is shutting down: the release thread");
     }

@@ -13,6 +13,7 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.UncommittedTail;
 import io.dsfm.ratis.gateway.RecordingSink;
 import io.dsfm.ratis.gateway.RefusedException;
@@ -200,7 +201,8 @@ final class QueriesTest {
                 new ReleaseRules(
                         level, List.of("n1", OTHER, "n3"), 0, 10_000, NodeConfig.Arbitration.DEFAULT, () -> true),
                 new DivergenceAlarm("n1", 2, Integer::toString),
-                new ResultPublisher(new StreamAgent(NodeConfig.Stream.DEFAULT, directory, System::nanoTime)),
+                new ResultPublisher(
+                        new StreamAgent(NodeConfig.Stream.DEFAULT, directory, System::nanoTime), Settings.INITIAL),
                 () -> {
                     releasedBy.add(Thread.currentThread()); // every turn reads the clock
                     return System.nanoTime();

@@ -30,10 +30,7 @@ public record RoleSampler(
         }
         MemberList list = members.list();
         if (join.isNew() || list.isObserver(self.node())) {
-            NodeConfig.Member listed = list.all()
-                    .filter(member -> member.node().equals(self.node()))
-                    .findFirst()
-                    .orElse(self);
+            NodeConfig.Member listed = list.find(self.node()).orElse(self);
             return listed.role() == NodeConfig.Role.OBSERVER ? NodeState.OBSERVER : NodeState.LEARNER;
         }
         return switch (log.role()) {

@@ -1,11 +1,14 @@
 package io.dsfm.ratis.node.election;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.peer.PeerNetwork;
 import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.thread.Fatal;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -34,10 +37,13 @@ public final class FastFailover {
 
     private static final long RECENT_NANOS = TimeUnit.MILLISECONDS.toNanos(STAGGER_MILLIS);
 
+    /** A healthy node replies within a few milliseconds; a hung node is not worth waiting for. */
+    private static final long PROBE_MILLIS = 40;
+
     private final String self;
     private final Supplier<List<String>> voters;
     private final Raft log;
-    private final LogProbe probe;
+    private final PeerNetwork network;
     private final BooleanSupplier isFit;
     private final ScheduledExecutorService executor;
     private final Fatal fatal;
@@ -57,14 +63,14 @@ public final class FastFailover {
             String self,
             Supplier<List<String>> voters,
             Raft log,
-            LogProbe probe,
+            PeerNetwork network,
             BooleanSupplier isFit,
             ScheduledExecutorService executor,
             Fatal fatal) {
         this.self = self;
         this.voters = voters;
         this.log = log;
-        this.probe = probe;
+        this.network = network;
         this.isFit = isFit;
         this.executor = executor;
         this.fatal = fatal;
@@ -109,16 +115,11 @@ public final class FastFailover {
         if (self.equals(designated)) {
             return 0;
         }
-        int before = 1;
-        for (String member : members) {
-            if (member.equals(self)) {
-                break;
-            }
-            if (!member.equals(exited) && !member.equals(designated)) {
-                before++;
-            }
-        }
-        return before;
+        long before = members.stream()
+                .takeWhile(member -> !member.equals(self))
+                .filter(member -> !member.equals(exited) && !member.equals(designated))
+                .count();
+        return 1 + (int) before;
     }
 
     /** After rejecting a candidate, campaigns immediately, before Ratis adopts that candidate's term. */
@@ -154,11 +155,27 @@ public final class FastFailover {
         }
         EntryId last = log.lastEntry();
         List<String> all = voters.get();
-        List<String> others = all.stream()
-                .filter(node -> !node.equals(self) && !node.equals(leader))
-                .toList();
-        probe.lastEntries(others, last)
-                .thenAcceptAsync(ends -> campaignOrYield(LogRank.of(self, all, last, ends), isPrompted), executor);
+        CompletableFuture<Map<String, EntryId>> probed = CompletableFuture.completedFuture(new HashMap<>());
+        for (String node : all) {
+            if (!node.equals(self) && !node.equals(leader) && network.isConnected(node)) {
+                probed = probed.thenCombine(probe(node, last), (ends, end) -> {
+                    ends.put(node, end);
+                    return ends;
+                });
+            }
+        }
+        probed.thenAcceptAsync(ends -> campaignOrYield(LogRank.of(self, all, last, ends), isPrompted), executor);
+    }
+
+    /**
+     * Asks a node for its last entry. A node with a more up-to-date log would reject the vote and move to a new term, in
+     * which no further election starts before the election timeout.
+     */
+    private CompletableFuture<EntryId> probe(String node, EntryId last) {
+        return log.elections()
+                .probe(node, last)
+                .exceptionally(failure -> EntryId.NONE)
+                .completeOnTimeout(EntryId.NONE, PROBE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void campaignOrYield(LogRank rank, boolean isPrompted) {

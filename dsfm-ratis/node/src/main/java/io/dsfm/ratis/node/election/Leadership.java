@@ -80,10 +80,15 @@ public record Leadership(
 
     /** Returns why this node rejects requests now. */
     public Refusal refusal() {
-        boolean isLeader = log.role() == RaftStatus.Role.LEADER;
+        return log.role() == RaftStatus.Role.LEADER
+                ? refusal(RefusalReason.BUSY, leadersReason())
+                : refusal(RefusalReason.NOT_LEADER, "this node is not the leader");
+    }
+
+    public Refusal refusal(RefusalReason reason, String detail) {
         return Refusal.newBuilder()
-                .setReason(isLeader ? RefusalReason.BUSY : RefusalReason.NOT_LEADER)
-                .setDetail(isLeader ? leadersReason() : "this node is not the leader")
+                .setReason(reason)
+                .setDetail(detail)
                 .setLeader(leader())
                 .build();
     }

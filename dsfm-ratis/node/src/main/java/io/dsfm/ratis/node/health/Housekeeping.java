@@ -10,7 +10,6 @@ import io.dsfm.ratis.node.snapshot.job.Snapshots;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
@@ -20,7 +19,6 @@ import org.slf4j.event.Level;
 /**
  * Periodic maintenance: rebuilds a quarantined instance once there is a snapshot from after its failure, and
  * transfers leadership if no instance is trusted, or if all are stalled in an input that a follower has finished.
- * Also triggers the check for renewed certificates.
  *
  * <p>Threading: one thread; nothing blocks.
  */
@@ -35,10 +33,8 @@ public final class Housekeeping implements Runnable {
     private final Snapshots snapshots;
     private final Leadership leadership;
     private final ToLongFunction<String> executedIndex;
-    private final Runnable certificates;
-    private final LongSupplier nanoClock;
 
-    private long transferredNanos;
+    private long transferredNanos = System.nanoTime() - RETRY_NANOS;
     private int transfers;
     private volatile boolean isSnapshotRequested;
 
@@ -47,23 +43,16 @@ public final class Housekeeping implements Runnable {
             SnapshotStore store,
             Snapshots snapshots,
             Leadership leadership,
-            ToLongFunction<String> executedIndex,
-            Runnable certificates,
-            LongSupplier nanoClock) {
+            ToLongFunction<String> executedIndex) {
         this.execution = execution;
         this.store = store;
         this.snapshots = snapshots;
         this.leadership = leadership;
         this.executedIndex = executedIndex;
-        this.certificates = certificates;
-        this.nanoClock = nanoClock;
-
-        this.transferredNanos = nanoClock.getAsLong() - RETRY_NANOS;
     }
 
     @Override
     public void run() {
-        certificates.run();
         for (Instance instance : execution.instances()) {
             if (instance.state() == InstanceState.STOPPED) {
                 rebuild(instance);
@@ -81,7 +70,7 @@ public final class Housekeeping implements Runnable {
     }
 
     private void rebuild(Instance instance) {
-        long neededIndex = instance.unsoundThrough();
+        long neededIndex = instance.quarantine().unsoundThrough();
         if (store.latestIndex() >= neededIndex) {
             instance.rebuild(neededIndex);
         } else if (execution.isFit() && execution.feed().committed().index() >= neededIndex && !isSnapshotRequested) {
@@ -91,7 +80,7 @@ public final class Housekeeping implements Runnable {
     }
 
     private void transferLeadership(Predicate<String> isSuitable) {
-        long nowNanos = nanoClock.getAsLong();
+        long nowNanos = System.nanoTime();
         if (nowNanos - transferredNanos < RETRY_NANOS) {
             return;
         }

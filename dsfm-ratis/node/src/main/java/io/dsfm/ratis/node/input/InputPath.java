@@ -1,5 +1,7 @@
 package io.dsfm.ratis.node.input;
 
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Histogram;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
@@ -53,7 +55,11 @@ public final class InputPath {
     private final ExecutionView execution;
     private final LongSupplier nanoClock;
     private final Supplier<Refusal> refusals;
-    private final InputPathMetrics metrics;
+    private final Counter appendedEntries;
+    private final Counter appendedInputs;
+    private final Counter appendedBytes;
+    private final Counter refusedOffers;
+    private final Histogram inputsPerEntry;
     private final DutyThread duty;
 
     private final VersionBarrier versions;
@@ -92,7 +98,11 @@ public final class InputPath {
         this.log = log;
         this.execution = execution;
         this.refusals = refusals;
-        this.metrics = new InputPathMetrics(registry);
+        this.appendedEntries = registry.counter("input.entries");
+        this.appendedInputs = registry.counter("input.inputs");
+        this.appendedBytes = registry.counter("input.bytes");
+        this.refusedOffers = registry.counter("input.refused");
+        this.inputsPerEntry = registry.histogram("input.inputsPerEntry");
         this.versions = new VersionBarrier(execution, nanoClock);
         this.timers = leaderInputs.timers();
         this.waiting = new InputQueue(limits);
@@ -121,7 +131,7 @@ public final class InputPath {
     public int offer(Requests requests, int count, Owner sender, OutcomeSink sink) {
         int taken = waiting.offer(requests, count, sender, sink);
         if (taken < count) {
-            metrics.onRefused();
+            refusedOffers.inc();
         }
         return taken;
     }
@@ -134,7 +144,7 @@ public final class InputPath {
     public boolean offer(Input input, @Nullable OutcomeSink sink) {
         boolean isTaken = waiting.offer(input, sink);
         if (!isTaken) {
-            metrics.onRefused();
+            refusedOffers.inc();
         }
         return isTaken;
     }
@@ -282,7 +292,10 @@ public final class InputPath {
     private CompletableFuture<LogWriter.Appended> append(List<Input> own, @Nullable WaitingEntry clients) {
         lastTimestampNanos = leaderInputs.nextTimestampNanos(lastTimestampNanos);
         byte[] entry = encode(own, clients);
-        metrics.onEntry(inputs(own, clients), entry.length);
+        appendedEntries.inc();
+        appendedInputs.inc(inputs(own, clients));
+        appendedBytes.inc(entry.length);
+        inputsPerEntry.update(inputs(own, clients));
         boolean isUrgent = clients != null && clients.isUrgent();
         Senders senders = clients == null ? null : clients.senders();
         if (clients != null) {

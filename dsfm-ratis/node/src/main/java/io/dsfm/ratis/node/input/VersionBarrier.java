@@ -2,11 +2,14 @@ package io.dsfm.ratis.node.input;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.raft.LogWriter;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -23,6 +26,28 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the input path's duty cycle; any thread may call {@link #request} and {@link #needsWakeUp}.
  */
 final class VersionBarrier {
+
+    /** Short, because client inputs are blocked while a change waits. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A requested version change. {@code committed} completes with its entry's index. */
+    private record Activation(int version, long jar, long askedNanos, CompletableFuture<Long> committed) {
+
+        void onAppended(LogWriter.Appended appended) {
+            switch (appended.fate()) {
+                case COMMITTED -> committed.complete(appended.index());
+                case REFUSED -> fail(RefusalReason.BUSY, "the version change was not appended to the log");
+                default ->
+                    fail(
+                            RefusalReason.NOT_LEADER,
+                            "this node lost leadership, so the outcome of the version change is unknown");
+            }
+        }
+
+        void fail(RefusalReason reason, String why) {
+            committed.completeExceptionally(new RefusedException(reason, why));
+        }
+    }
 
     private final ExecutionView execution;
     private final LongSupplier nanoClock;
@@ -42,7 +67,7 @@ final class VersionBarrier {
 
     /** Requests a change; see {@link InputPath#activate}. */
     CompletableFuture<Long> request(int version, long jar) {
-        Activation activation = new Activation(version, jar, nanoClock.getAsLong());
+        Activation activation = new Activation(version, jar, nanoClock.getAsLong(), new CompletableFuture<>());
         return requested.compareAndSet(null, activation)
                 ? activation.committed()
                 : CompletableFuture.failedFuture(new IllegalStateException("another version change is in progress"));
@@ -69,8 +94,8 @@ final class VersionBarrier {
             append.apply(new Input.Activate(caughtUp.version(), activation.version(), activation.jar()))
                     .thenAccept(activation::onAppended);
             isOutcomeUnmarked = true;
-        } else if (activation.isOverdue(nanoClock.getAsLong())) {
-            activation.onTimeout();
+        } else if (nanoClock.getAsLong() - activation.askedNanos() > TIMEOUT_NANOS) {
+            activation.fail(RefusalReason.BUSY, "this node did not catch up with its log in time");
         } else {
             return false;
         }
@@ -103,7 +128,7 @@ final class VersionBarrier {
         isBlocked = false;
         Activation activation = isLeader ? null : requested.getAndSet(null);
         if (activation != null) {
-            activation.onLeadershipLost();
+            activation.fail(RefusalReason.NOT_LEADER, "this node is no longer the leader");
         }
     }
 }

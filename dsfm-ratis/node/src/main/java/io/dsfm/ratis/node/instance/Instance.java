@@ -502,30 +502,10 @@ public final class Instance implements Runnable {
         wake.signal();
     }
 
-    /** Trusts the instance again after a rebuild. Called by the release thread. */
-    public void trust() {
-        quarantine.readmit();
-    }
-
-    /** Withholds trust until {@link #trustRestored} or {@link #stopUnrestored}. The instance must be paused. */
-    public void awaitRestore() {
-        quarantine.onRestoring();
-    }
-
-    /** Trusts the instance after its state was restored from a snapshot. The instance must be paused. */
-    public void trustRestored() {
-        quarantine.onRestored();
-    }
-
-    /** Stops the instance for a rebuild because it was not restored with the others. The instance must be paused. */
-    public void stopUnrestored() {
-        quarantine.onUnrestored();
-    }
-
     /**
      * Lets a stopped instance rebuild from a snapshot.
      *
-     * @param neededIndex the value of {@link #unsoundThrough} for which a suitable snapshot was found
+     * @param neededIndex the value of {@link Quarantine#unsoundThrough} for which a suitable snapshot was found
      */
     public void rebuild(long neededIndex) {
         quarantine.allowRebuild(neededIndex);
@@ -552,6 +532,10 @@ public final class Instance implements Runnable {
         return writer.fallbackLog.last();
     }
 
+    public Quarantine quarantine() {
+        return quarantine;
+    }
+
     public InstanceFaults faults() {
         return faults;
     }
@@ -562,11 +546,6 @@ public final class Instance implements Runnable {
 
     public InstanceState state() {
         return quarantine.state();
-    }
-
-    /** For a stopped instance, returns the lowest snapshot index from which it may be rebuilt. */
-    public long unsoundThrough() {
-        return quarantine.unsoundThrough();
     }
 
     /** Whether the instance is waiting because it is too far ahead of another. */

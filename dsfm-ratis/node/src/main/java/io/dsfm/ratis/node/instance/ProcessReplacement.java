@@ -51,7 +51,7 @@ final class ProcessReplacement {
         StandbyReplica next = standby;
         if (next == null) {
             ProcessReplicas full = store.process();
-            if (full != null && full.isFull() && isTime()) {
+            if (full != null && full.machines().isFull() && System.nanoTime() - lastNanos >= PAUSE_NANOS) {
                 start(full, current.lastIndex());
             }
             return current;
@@ -79,10 +79,6 @@ final class ProcessReplacement {
 
     private @Nullable String problem(StandbyReplica next) {
         return store.process() == replaced ? next.problem() : "the instance has switched to another version";
-    }
-
-    private boolean isTime() {
-        return System.nanoTime() - lastNanos >= PAUSE_NANOS;
     }
 
     private void start(ProcessReplicas full, long index) {
@@ -129,13 +125,12 @@ final class ProcessReplacement {
     /** Whether the current process is so close to running out of memory that it should wait for the standby. */
     boolean mustWait() {
         ProcessReplicas full = store.process();
-        return isInProgress() && full != null && full.isNearlyOutOfMemory();
+        return isInProgress() && full != null && full.machines().isNearlyOutOfMemory();
     }
 
     /** Whether a standby is still catching up. */
     boolean isInProgress() {
-        StandbyReplica next = standby;
-        return next != null && !next.isDone();
+        return standby != null && !standby.isDone();
     }
 
     /**
@@ -160,10 +155,9 @@ final class ProcessReplacement {
 
     /** Discards the standby. */
     void cancel() {
-        StandbyReplica next = standby;
-        if (next != null) {
-            next.replicas().close();
-            next.discard();
+        if (standby != null) {
+            standby.replicas().close();
+            standby.discard();
             standby = null;
         }
     }

@@ -69,14 +69,8 @@ public final class ProcessReplicas implements MachineStore {
         machines.allowMoreTime();
     }
 
-    /** Whether the process has used enough of its heap to be replaced. */
-    boolean isFull() {
-        return machines.isFull();
-    }
-
-    /** Whether the process is so close to running out of memory that it should wait for its replacement. */
-    boolean isNearlyOutOfMemory() {
-        return machines.isNearlyOutOfMemory();
+    RemoteMachines machines() {
+        return machines;
     }
 
     /** Starts a second process that can take over from this store's. */

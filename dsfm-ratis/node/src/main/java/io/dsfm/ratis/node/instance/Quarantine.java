@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * and {@link #onUnrestored} are called while the instance is paused. Any thread may call {@link #allowRebuild} and the
  * getters. The instance's thread calls the rest.
  */
-final class Quarantine {
+public final class Quarantine {
 
     /** A value of {@code unsoundThrough}: the instance's outputs were not wrong, so any snapshot will do. */
     static final long SOUND = -1;
@@ -42,7 +42,7 @@ final class Quarantine {
         return state.get() == InstanceState.REBUILDING;
     }
 
-    long unsoundThrough() {
+    public long unsoundThrough() {
         return unsoundThrough;
     }
 
@@ -61,19 +61,21 @@ final class Quarantine {
     }
 
     /** Accepts the offered state. */
-    void readmit() {
+    public void readmit() {
         state.compareAndSet(InstanceState.OFFERED, InstanceState.TRUSTED);
     }
 
-    void onRestoring() {
+    /** Withholds trust until {@link #onRestored} or {@link #onUnrestored}. The instance must be paused. */
+    public void onRestoring() {
         state.set(InstanceState.RESTORING);
     }
 
-    void onRestored() {
+    public void onRestored() {
         state.set(InstanceState.TRUSTED);
     }
 
-    void onUnrestored() {
+    /** Stops the instance for a rebuild because it was not restored with the others. */
+    public void onUnrestored() {
         rebuildAskedFor = NOT_ASKED;
         unsoundThrough = SOUND;
         state.set(InstanceState.STOPPED);

@@ -16,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Persists a {@link JoinState} in the data directory, as one {@code key=value} line per field. The file is written
@@ -79,10 +78,6 @@ public final class JoinStateFile {
         return new EntryId(Long.parseLong(text.substring(0, slash)), Long.parseLong(text.substring(slash + 1)));
     }
 
-    private static String line(@Nullable EntryId admittedAt) {
-        return admittedAt == null ? "" : LET_IN + "=" + admittedAt.term() + "/" + admittedAt.index() + "\n";
-    }
-
     private static String value(String line, String key) {
         if (!line.startsWith(key + "=")) {
             throw new IllegalArgumentException("found '" + line + "', accepted: " + key + "=...");
@@ -92,6 +87,7 @@ public final class JoinStateFile {
 
     /** Replaces the file atomically and durably. */
     public static void write(Path directory, JoinState state) throws IOException {
+        EntryId admittedAt = state.admittedAt();
         HexFormat hex = HexFormat.of();
         String text = "# How this node joined its group. Written by the node; never copy it to another node.\n"
                 + "standing=" + state.status().name().toLowerCase(Locale.ROOT) + "\n"
@@ -100,7 +96,7 @@ public final class JoinStateFile {
                 + "founders="
                 + new TreeSet<>(state.founders()).stream().map(hex::toHexDigits).collect(Collectors.joining(","))
                 + "\n"
-                + line(state.admittedAt());
+                + (admittedAt == null ? "" : LET_IN + "=" + admittedAt.term() + "/" + admittedAt.index() + "\n");
         DurableFile.write(directory, NAME, text.getBytes(UTF_8));
     }
 }

@@ -2,7 +2,6 @@ package io.dsfm.ratis.node.lifecycle;
 
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +18,7 @@ import org.slf4j.event.Level;
  * reach is valid. Any other observation is logged as a warning and never stops the node. Because the observed role
  * lags, no safety decision may depend on it.
  *
- * <p>Threading: any thread; only {@link #awaitTermination} blocks. No other lock of the node is taken under this one.
+ * <p>Threading: any thread; nothing blocks. No other lock of the node is taken under this one.
  */
 public final class NodeLifecycle {
 
@@ -93,23 +92,9 @@ public final class NodeLifecycle {
         }
     }
 
-    /**
-     * Waits until the node is {@code REMOVED}, {@code FAILED} or {@code STOPPED}.
-     *
-     * @throws ExecutionException with the cause passed to {@link #fail}
-     */
-    public void awaitTermination() throws InterruptedException, ExecutionException {
-        termination.get();
-    }
-
-    /** Returns a future that completes when {@link #awaitTermination} would return or throw. */
+    /** Completes once the node is {@code REMOVED} or {@code STOPPED}, or fails with the cause passed to {@link #fail}. */
     public CompletableFuture<Void> termination() {
         return termination.copy();
-    }
-
-    /** Whether the node has been removed, has failed, or is being closed. */
-    public boolean isEnding() {
-        return state.isEnding();
     }
 
     private boolean tryEnter(NodeState target) {

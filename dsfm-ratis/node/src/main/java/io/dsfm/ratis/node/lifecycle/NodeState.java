@@ -107,7 +107,7 @@ public enum NodeState {
     }
 
     /** Whether the node has been removed, has failed or has been closed. */
-    boolean isEnding() {
+    public boolean isEnding() {
         return this == REMOVED || this == FAILED || this == STOPPING || this == STOPPED;
     }
 }

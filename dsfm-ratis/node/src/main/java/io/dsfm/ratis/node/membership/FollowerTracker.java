@@ -129,7 +129,11 @@ public final class FollowerTracker {
         if (report.isRecovering() && report.executedIndex() == EntryId.NONE.index()) {
             return RESTORING;
         }
-        return isBehind(report) ? "it is lagging behind the released results" : whyRecovering(report);
+        // A node without a healthy instance reports index 0.
+        if (report.executedIndex() < releasedIndices[nextTick]) {
+            return "it is lagging behind the released results";
+        }
+        return report.isRecovering() ? "it is still recovering entries that it may have lost" : null;
     }
 
     /** Whether a node has reported its progress to this leader. */
@@ -137,20 +141,11 @@ public final class FollowerTracker {
         return reports.containsKey(node);
     }
 
-    private static @Nullable String whyRecovering(Report report) {
-        return report.isRecovering() ? "it is still recovering entries that it may have lost" : null;
-    }
-
-    private boolean isBehind(Report report) {
-        // A node without a healthy instance reports index 0.
-        return report.executedIndex() < releasedIndices[nextTick];
-    }
-
     /** Filters out nodes that cannot be elected and sorts the rest, most advanced first and busy nodes last. The sort is stable. */
     public synchronized List<String> inOrder(List<String> nodes) {
         return nodes.stream()
                 .filter(node -> votes(node) && !disconnected.contains(node))
-                .filter(node -> !reports.containsKey(node) || whyRecovering(reports.get(node)) == null)
+                .filter(node -> !reports.containsKey(node) || !reports.get(node).isRecovering())
                 .sorted(Comparator.comparing(this::isBusy)
                         .thenComparing(
                                 Comparator.comparingLong(this::executedIndex).reversed()))

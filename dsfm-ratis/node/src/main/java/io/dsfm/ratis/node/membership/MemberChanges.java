@@ -127,7 +127,7 @@ public final class MemberChanges {
     }
 
     private static @Nullable String whyNotAdd(MemberList list, Member node) {
-        if (list.all().anyMatch(member -> member.node().equals(node.node()))) {
+        if (list.find(node.node()).isPresent()) {
             return node.node() + " is already a member";
         }
         long count = list.all().count();
@@ -183,7 +183,7 @@ public final class MemberChanges {
     /** Changes the addresses of a member that is already running at the new ones. */
     public CompletableFuture<Void> move(String node, UnaryOperator<Member> change) {
         return begin("move " + node, node, list -> whyNotMove(list, node, change), now -> {
-            Member moved = change.apply(member(now.list(), node).orElseThrow());
+            Member moved = change.apply(now.list().find(node).orElseThrow());
             UnaryOperator<Member> put = member -> member.node().equals(node) ? moved : member;
             tracker.expect(moved);
             return awaitReached(moved, System.nanoTime() + CONNECT_TIMEOUT_NANOS)
@@ -196,17 +196,13 @@ public final class MemberChanges {
     }
 
     private static @Nullable String whyNotMove(MemberList list, String node, UnaryOperator<Member> change) {
-        Member now = member(list, node).orElse(null);
+        Member now = list.find(node).orElse(null);
         if (now == null) {
             return unknown(list, node);
         }
         return change.apply(now).equals(now)
                 ? node + " already has these addresses"
                 : whyNotAt(list, change.apply(now));
-    }
-
-    private static Optional<Member> member(MemberList list, String node) {
-        return list.all().filter(member -> member.node().equals(node)).findFirst();
     }
 
     /** Completes once the leader reaches the node at its new address, as evidence that other nodes will too. */
@@ -270,7 +266,7 @@ public final class MemberChanges {
         if (!list.isObserver(node)) {
             return list.voterIds().contains(node) ? node + " is already a voter" : unknown(list, node);
         }
-        if (member(list, node).orElseThrow().role() == Role.OBSERVER) {
+        if (list.find(node).orElseThrow().role() == Role.OBSERVER) {
             return node
                     + " is an observer and cannot be promoted: to make it a voter, remove it, delete its data, and add it"
                     + " again without '--observer' and without 'role: observer' in its configuration";
@@ -378,46 +374,39 @@ public final class MemberChanges {
             now = new Current(configuration, configuration.list(members.atStart()));
             String refusal = whyNot.apply(now.list());
             refusal = refusal == null ? whyNotSupported(now.list(), changed) : refusal;
-            if (refusal != null) {
-                return refused(refusal);
-            }
-            refusal = whyNotNow(configuration);
+            refusal = refusal == null ? whyNotNow(configuration) : refusal;
             if (refusal != null) {
                 return refused(refusal);
             }
             inProgress = what;
         }
         LOG.info("membership change started: node={}, change={}", self, what);
-        return change.apply(now)
-                .handleAsync(
-                        (done, failure) -> {
-                            end();
-                            LOG.info(
-                                    "membership change finished: node={}, change={}, {}",
-                                    self,
-                                    what,
-                                    failure == null ? "done" : "failed: " + cause(failure));
-                            if (failure == null) {
-                                return null;
-                            }
-                            throw cause(failure) instanceof RefusedException refused
-                                    ? refused
-                                    : exception(
-                                            "it is not certain that the members have changed, since another leader may"
-                                                    + " complete the change: "
-                                                    + cause(failure).getMessage());
-                        },
-                        executor);
+        return change.apply(now).handleAsync((done, failure) -> finish(what, failure), executor);
+    }
+
+    private @Nullable Void finish(String what, @Nullable Throwable failure) {
+        end();
+        Throwable cause = failure == null ? null : cause(failure);
+        String outcome = cause == null ? "done" : "failed: " + cause;
+        LOG.info("membership change finished: node={}, change={}, {}", self, what, outcome);
+        if (cause == null) {
+            return null;
+        }
+        throw cause instanceof RefusedException refused
+                ? refused
+                : exception("it is not certain that the members have changed, since another leader may"
+                        + " complete the change: " + cause.getMessage());
     }
 
     private @Nullable String whyNotNow(Membership configuration) {
-        boolean isAdding = inProgress != null && inProgress.startsWith(ADD);
         // The wording is matched by the CLI.
         return inProgress == null && configuration.areInForce()
                 ? null
                 : "another change of the group is under way: "
                         + (inProgress == null ? "one of its members that an earlier leader began" : inProgress)
-                        + (isAdding ? ", which times out within a minute if that node does not answer" : "");
+                        + (adding().isPresent()
+                                ? ", which times out within a minute if that node does not answer"
+                                : "");
     }
 
     /**

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,14 +106,8 @@ public final class MemberListFile {
     }
 
     private static void append(StringBuilder text, String kind, Member member) {
-        HostPort http = member.httpAddress();
-        text.append(String.join(
-                        " ",
-                        kind,
-                        member.node(),
-                        member.raftAddress().toString(),
-                        member.clientAddress().toString(),
-                        http == null ? NONE : http.toString()))
-                .append('\n');
+        String http = Objects.toString(member.httpAddress(), NONE);
+        text.append(kind + " " + member.node() + " " + member.raftAddress() + " " + member.clientAddress() + " " + http
+                + "\n");
     }
 }

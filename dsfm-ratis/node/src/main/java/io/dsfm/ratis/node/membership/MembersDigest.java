@@ -20,12 +20,8 @@ public final class MembersDigest {
     public static String of(List<NodeConfig.Member> members) {
         StringBuilder text = new StringBuilder();
         for (NodeConfig.Member member : members) {
-            text.append(member.node())
-                    .append(' ')
-                    .append(member.raftAddress())
-                    .append(' ')
-                    .append(member.clientAddress())
-                    .append(member.role() == NodeConfig.Role.VOTER ? "\n" : " " + member.role() + "\n");
+            String role = member.role() == NodeConfig.Role.VOTER ? "" : " " + member.role();
+            text.append(member.node() + " " + member.raftAddress() + " " + member.clientAddress() + role + "\n");
         }
         try {
             byte[] digest =

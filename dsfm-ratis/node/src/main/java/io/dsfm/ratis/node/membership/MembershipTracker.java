@@ -185,8 +185,7 @@ public final class MembershipTracker {
 
     /** Whether, in the leader's view, a node has never been a voter and so cannot have lost a vote. */
     public synchronized boolean isNew(String node) {
-        Member expected = newcomer;
-        boolean isBeingAdded = expected != null && expected.node().equals(node) && !members.contains(node);
+        boolean isBeingAdded = newcomer != null && newcomer.node().equals(node) && !members.contains(node);
         return isBeingAdded || members.list().isObserver(node);
     }
 
@@ -217,8 +216,7 @@ public final class MembershipTracker {
         boolean wasMember = isKnownAsMember
                 || join.isAdded()
                 || configuration.areFromLog() && configuration.hasOrWillHave(self)
-                || atStart.isChanged()
-                        && atStart.all().anyMatch(member -> member.node().equals(self));
+                || atStart.isChanged() && atStart.find(self).isPresent();
         boolean isMemberAgain = configuration.areInForce()
                 && configuration.willHave(self)
                 && configuration.list(atStart).index() > index;
@@ -231,8 +229,7 @@ public final class MembershipTracker {
     }
 
     private void persist(MemberList list) {
-        MemberList before = stored;
-        if (before != null && before.hasMembersOf(list)) {
+        if (stored != null && stored.hasMembersOf(list)) {
             return;
         }
         try {

@@ -79,7 +79,7 @@ public final class NodeMetrics extends MetricRegistry {
         });
     }
 
-    public void ofExecution(Execution execution) {
+    public void ofExecution(Execution execution, DigestSchedule digests) {
         execution.release().register(this);
         add("execution.index", () -> execution.mostAdvanced().progress().index());
         add("execution.sessions", () -> execution.mostAdvanced().progress().sessions());
@@ -101,6 +101,9 @@ public final class NodeMetrics extends MetricRegistry {
         perInstance.put("instance.sequence.", instance -> instance.progress().sequence());
         perInstance.put("instance.fallbacks.", Instance::fallbacks);
         perInstance.put("instance.behind.", execution::behind);
+        add("arbiter.digestsSkipped", digests::skipped);
+        perInstance.put("instance.digestNanos.", instance -> digests.lastNanos(instance.ordinal()));
+        ofStream(execution.stream());
     }
 
     private void ofKeys(Supplier<KeyUsage> usage) {
@@ -109,11 +112,6 @@ public final class NodeMetrics extends MetricRegistry {
         add("idempotency.protectedBytes", () -> usage.get().protectedBytes());
         add("idempotency.maxBytes", () -> usage.get().limits().bytesMax());
         add("idempotency.oldestMillis", () -> usage.get().oldestAgeNanos() / 1_000_000);
-    }
-
-    public void ofDigests(DigestSchedule digests) {
-        add("arbiter.digestsSkipped", digests::skipped);
-        perInstance.put("instance.digestNanos.", instance -> digests.lastNanos(instance.ordinal()));
     }
 
     /** Registers the shadows' metrics, whose names start with {@code candidate} for compatibility. */
@@ -141,7 +139,7 @@ public final class NodeMetrics extends MetricRegistry {
         return same == 1 ? label : label + "#" + one.ordinal();
     }
 
-    public void ofGroup(Members members, Raft log) {
+    public void ofGroup(Members members, Raft log, CatchUpProtocol catchUp, LeaderChangeCounter leaders) {
         add("group.members", () -> members.list().all().count());
         add("raft.leader", () -> log.isLeaderReady() ? 1 : 0);
 
@@ -150,6 +148,10 @@ public final class NodeMetrics extends MetricRegistry {
         add("raft.term", log::term);
         add("raft.lastIndex", () -> log.reader().lastIndex());
         add("raft.commitIndex", () -> Math.max(0, log.commitIndex()));
+        add("raft.leaderKnown", () -> catchUp.leaderId() == null ? 0 : 1);
+        add("election.changes", leaders::changes);
+        add("election.takeovers", leaders::electionsWon);
+        add("election.leaderlessMillis", catchUp::leaderlessMillis);
     }
 
     public void ofReadiness(Readiness readiness) {
@@ -157,25 +159,22 @@ public final class NodeMetrics extends MetricRegistry {
         add("execution.behind", readiness::behind);
     }
 
-    public void ofDisk(Path directory) {
-        File file = directory.toFile(); // File reports 0 instead of throwing
-        add("disk.freeBytes", file::getUsableSpace);
-        add("disk.bytes", file::getTotalSpace);
-    }
-
     public void ofInputPath(InputPath path) {
         add("input.waiting", path::waiting);
         add("input.entriesInFlight", path::entriesInFlight);
     }
 
-    public void ofStream(StreamAgent stream) {
+    private void ofStream(StreamAgent stream) {
         add("stream.subscribers", stream::subscribers);
         add("stream.gaps", stream::gaps);
         add("stream.oldest", stream::oldest);
         add("stream.newest", stream::newest);
     }
 
-    public void ofSnapshots(SnapshotProblems problems, SnapshotStore store) {
+    public void ofStorage(Path directory, SnapshotStore store, SnapshotProblems problems) {
+        File file = directory.toFile(); // File reports 0 instead of throwing
+        add("disk.freeBytes", file::getUsableSpace);
+        add("disk.bytes", file::getTotalSpace);
         add("snapshots.failures", problems::failures);
         add("snapshots.index", store::latestIndex);
         add("snapshots.bytes", () -> newest(store).map(File::length).orElse(0L));
@@ -186,13 +185,6 @@ public final class NodeMetrics extends MetricRegistry {
     private static Optional<File> newest(SnapshotStore store) {
         return Optional.ofNullable(store.latest())
                 .map(newest -> newest.name().file().toFile());
-    }
-
-    public void ofElections(CatchUpProtocol catchUp, LeaderChangeCounter leaders) {
-        add("raft.leaderKnown", () -> catchUp.leaderId() == null ? 0 : 1);
-        add("election.changes", leaders::changes);
-        add("election.takeovers", leaders::electionsWon);
-        add("election.leaderlessMillis", catchUp::leaderlessMillis);
     }
 
     public void ofTls(@Nullable NodeTls tls) {

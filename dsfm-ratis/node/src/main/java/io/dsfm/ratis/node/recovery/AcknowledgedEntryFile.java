@@ -40,10 +40,6 @@ final class AcknowledgedEntryFile {
     }
 
     /** Returns the last entry recorded since boot, or null if there is none or it was recorded as unknown. */
-    static @Nullable EntryId read(Path directory) throws IOException {
-        return read(directory, bootId());
-    }
-
     static @Nullable EntryId read(Path directory, byte[] bootId) throws IOException {
         Path path = directory.resolve(FILE);
         if (bootId.length == 0 || !Files.exists(path) || Files.size(path) != FILE_BYTES) {
@@ -65,10 +61,6 @@ final class AcknowledgedEntryFile {
      *
      * @param first the initial value; null if it is unknown what the node has acknowledged
      */
-    static AcknowledgedEntryFile start(Path directory, @Nullable EntryId first) throws IOException {
-        return start(directory, first, bootId());
-    }
-
     static AcknowledgedEntryFile start(Path directory, @Nullable EntryId first, byte[] bootId) throws IOException {
         try (FileChannel channel = FileChannel.open(
                 directory.resolve(FILE),
@@ -115,14 +107,10 @@ final class AcknowledgedEntryFile {
         int newest = -1;
         for (int i = 0; i < 2; i++) {
             int at = slot(i);
-            boolean isIntact = file.getLong(at) > 0
-                    && file.getLong(at + 32)
-                            == checksum(
-                                    file.getLong(at),
-                                    file.getLong(at + 8),
-                                    file.getLong(at + 16),
-                                    file.getLong(at + 24));
-            if (isIntact && (newest < 0 || file.getLong(at) > file.getLong(slot(newest)))) {
+            long version = file.getLong(at);
+            long checksum = checksum(version, file.getLong(at + 8), file.getLong(at + 16), file.getLong(at + 24));
+            boolean isIntact = version > 0 && file.getLong(at + 32) == checksum;
+            if (isIntact && (newest < 0 || version > file.getLong(slot(newest)))) {
                 newest = i;
             }
         }
@@ -139,7 +127,7 @@ final class AcknowledgedEntryFile {
     }
 
     /** Returns the kernel's boot id, or an empty array if the system has none. */
-    private static byte[] bootId() {
+    static byte[] bootId() {
         try {
             return Files.readString(BOOT_ID).strip().getBytes(StandardCharsets.US_ASCII);
         } catch (IOException e) {

@@ -54,7 +54,8 @@ public final class RecoveryState {
      */
     public static RecoveryState open(Path directory, Past past, int nodes, int self, long firstPollId)
             throws IOException {
-        EntryId recorded = AcknowledgedEntryFile.read(directory);
+        byte[] bootId = AcknowledgedEntryFile.bootId();
+        EntryId recorded = AcknowledgedEntryFile.read(directory, bootId);
         Watermark stopped = CleanShutdownFile.take(directory);
         VoteRule rule;
         boolean isClean = stopped != null && past != Past.LOST || past == Past.NONE;
@@ -65,8 +66,8 @@ public final class RecoveryState {
             rule = isKnown ? VoteRule.uncleanWithRecord(recorded) : VoteRule.unclean();
         }
         EntryId first = isClean ? EntryId.NONE : past == Past.LOST ? null : recorded;
-        return new RecoveryState(
-                rule, new RecoveryPoll(nodes, self, firstPollId), AcknowledgedEntryFile.start(directory, first), first);
+        RecoveryPoll poll = new RecoveryPoll(nodes, self, firstPollId);
+        return new RecoveryState(rule, poll, AcknowledgedEntryFile.start(directory, first, bootId), first);
     }
 
     /** Sets the nodes to poll (the voters and this node), and abandons any poll in progress. */

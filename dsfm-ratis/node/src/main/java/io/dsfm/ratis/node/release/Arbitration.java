@@ -6,7 +6,6 @@ import io.dsfm.ratis.core.DisputePolicy;
 import io.dsfm.ratis.core.Divergence;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.FallbackRuling;
-import io.dsfm.ratis.core.InstanceScore;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeRun;
 import io.dsfm.ratis.core.QuarantineReason;
@@ -31,15 +30,15 @@ final class Arbitration implements ArbiterEffects {
 
     private static final int OUTCOMES_PER_TURN = 1_024;
 
+    final Arbiter arbiter;
+    final FallbackAgent fallbacks;
     private final List<Instance> instances;
     private final EntryFeed feed;
-    private final Arbiter arbiter;
     private final DivergenceAlarm alarm;
     private final ReleaseGate gate;
     private final PendingQueries pendingQueries;
     private final ReleaseLevel level;
     private final long stallNanos;
-    private final FallbackAgent fallbacks;
     /** By instance: whether its current rebuild has failed on an input that has an ordinary result. */
     private final boolean[] isRebuildWrong;
 
@@ -155,7 +154,7 @@ final class Arbitration implements ArbiterEffects {
         if (!isWrong
                 && !arbiter.isContradicted(rebuilt.position(), rebuilt.chainDigest())
                 && arbiter.tryReadmit(instance.ordinal(), rebuilt.position(), rebuilt.epoch())) {
-            instance.trust();
+            instance.quarantine().readmit();
             alarm.onReadmitted(instance.ordinal());
         } else {
             instance.retry();
@@ -204,10 +203,6 @@ final class Arbitration implements ArbiterEffects {
         return fallbacks.rule(fallback, isUnanimous);
     }
 
-    FallbackAgent fallbacks() {
-        return fallbacks;
-    }
-
     /** Quarantines an instance for a reason found outside the arbiter. */
     void distrust(int instance, QuarantineReason reason) {
         if (reason == QuarantineReason.DISAGREED) { // with the leader's checkpoint
@@ -238,22 +233,6 @@ final class Arbitration implements ArbiterEffects {
     long offeredBy(Instance instance) {
         boolean canAnswer = arbiter.isTrusted(instance.ordinal()) && instance.state() != InstanceState.RESTORING;
         return canAnswer ? arbiter.offeredPosition(instance.ordinal()) : -1;
-    }
-
-    long comparedPosition() {
-        return arbiter.comparedPosition();
-    }
-
-    long highestPosition() {
-        return arbiter.highestPosition();
-    }
-
-    long decidedPosition() {
-        return arbiter.decidedPosition();
-    }
-
-    List<InstanceScore> scores() {
-        return List.of(arbiter.scores());
     }
 
     boolean isHalted() {

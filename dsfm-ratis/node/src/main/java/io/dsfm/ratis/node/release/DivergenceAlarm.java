@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,11 +76,9 @@ public final class DivergenceAlarm {
 
     /** The number of quarantines of all instances. */
     public long quarantines() {
-        long all = 0;
-        for (int i = 0; i < quarantines.length(); i++) {
-            all += quarantines.get(i);
-        }
-        return all;
+        return IntStream.range(0, quarantines.length())
+                .mapToLong(quarantines::get)
+                .sum();
     }
 
     /** The number of quarantines of the instance with this ordinal. */

@@ -61,6 +61,9 @@ public final class Execution implements InstanceListener {
     /** How often a waiting thread checks that the instance or release thread is still alive. */
     private static final long CHECK_MILLIS = 100;
 
+    /** How long shutdown waits for the release thread before abandoning it. */
+    private static final long STOP_MILLIS = 10_000;
+
     private final List<Instance> instances;
     private final EntryFeed feed;
     private final ReleaseAgent release;
@@ -121,17 +124,12 @@ public final class Execution implements InstanceListener {
         for (Instance instance : instances) {
             instance.stop();
         }
-        release.stop();
+        release.stop(STOP_MILLIS);
     }
 
     /** Unblocks every thread that waits for an instance, after a fatal error. */
     public void abort() {
         instances.forEach(Instance::abort);
-    }
-
-    /** Suspends execution because a snapshot is about to be installed. */
-    public void suspend() {
-        feed.suspend();
     }
 
     /** Starts executing the log, which is now readable. */
@@ -145,7 +143,7 @@ public final class Execution implements InstanceListener {
      * advanced instance, because more would compete with it and with the appending thread for CPU.
      */
     public void onAppended(InputBatch batch) throws IOException {
-        release.hops().onAppended(batch.index(), System.nanoTime());
+        release.hops.onAppended(batch.index(), System.nanoTime());
         feed.onAppended(batch);
         flushes.onAppended(batch);
         if (!isDiskFirst) {
@@ -224,7 +222,7 @@ public final class Execution implements InstanceListener {
     public void deferRestore(EntryId id) throws IOException {
         isRestoring = true;
         pauseAt(id);
-        instances.forEach(Instance::awaitRestore);
+        instances.forEach(instance -> instance.quarantine().onRestoring());
     }
 
     /** Whether the node has yet to restore the state with which it started. */
@@ -278,9 +276,9 @@ public final class Execution implements InstanceListener {
             await(release.restart(first, lost), release::isEnded, "the release thread");
             for (Instance instance : instances) {
                 if (lost.contains(instance)) {
-                    instance.stopUnrestored();
+                    instance.quarantine().onUnrestored();
                 } else {
-                    instance.trustRestored();
+                    instance.quarantine().onRestored();
                 }
             }
             isRestoring = false;
@@ -288,12 +286,8 @@ public final class Execution implements InstanceListener {
             instances.forEach(Instance::resume);
             return first;
         } catch (ExecutionException e) {
-            throw new IOException(
-                    "cannot restore the snapshot: file=" + file + ", "
-                            + (e.getCause() instanceof RefusedSnapshotException refused
-                                    ? refused.getMessage()
-                                    : e.getCause()),
-                    e.getCause());
+            Object why = e.getCause() instanceof RefusedSnapshotException refused ? refused.getMessage() : e.getCause();
+            throw new IOException("cannot restore the snapshot: file=" + file + ", " + why, e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while restoring a snapshot: file=" + file, e);
@@ -393,10 +387,9 @@ public final class Execution implements InstanceListener {
         long most = 0;
         for (Instance instance : instances) {
             if (instance.isTrusted()) {
-                most = Math.max(
-                        most,
-                        feed.executedOfLog(
-                                instance.ordinal(), () -> instance.progress().index()));
+                long executed = feed.executedOfLog(
+                        instance.ordinal(), () -> instance.progress().index());
+                most = Math.max(most, executed);
             }
         }
         return most;

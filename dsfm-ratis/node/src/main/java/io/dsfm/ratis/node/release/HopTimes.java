@@ -25,15 +25,30 @@ public final class HopTimes {
 
     private final AtomicLongArray indices = new AtomicLongArray(ENTRIES);
     private final AtomicLongArray appendedNanos = new AtomicLongArray(ENTRIES);
-    private final Hop executed = new Hop();
-    private final Hop covered = new Hop();
-    private final Hop committed = new Hop();
+    final Hop executed = new Hop();
+    final Hop covered = new Hop();
+    final Hop committed = new Hop();
 
     /** The latencies of one stage, and the last index recorded. */
-    private static final class Hop {
+    final class Hop {
         private final Histogram nanos = new AtomicHistogram(LONGEST_NANOS, 2);
         private final LatencyHistogram times = new LatencyHistogram();
         private long throughIndex;
+
+        void onReached(long reachedIndex, long nowNanos) {
+            if (reachedIndex <= throughIndex) {
+                return;
+            }
+            for (long index = Math.max(throughIndex, reachedIndex - ENTRIES) + 1; index <= reachedIndex; index++) {
+                long sinceNanos = appendedNanos(index);
+                if (sinceNanos != FORGOTTEN) {
+                    long took = Math.max(0, Math.min(nowNanos - sinceNanos, LONGEST_NANOS));
+                    nanos.recordValue(took);
+                    times.record(took, 1);
+                }
+            }
+            throughIndex = reachedIndex;
+        }
     }
 
     void onAppended(long index, long nowNanos) {
@@ -41,34 +56,6 @@ public final class HopTimes {
         indices.set(slot, 0);
         appendedNanos.set(slot, nowNanos);
         indices.set(slot, index);
-    }
-
-    void onExecuted(long throughIndex, long nowNanos) {
-        count(executed, throughIndex, nowNanos);
-    }
-
-    void onCovered(long throughIndex, long nowNanos) {
-        count(covered, throughIndex, nowNanos);
-    }
-
-    void onCommitted(long throughIndex, long nowNanos) {
-        count(committed, throughIndex, nowNanos);
-    }
-
-    private void count(Hop hop, long throughIndex, long nowNanos) {
-        if (throughIndex <= hop.throughIndex) {
-            return;
-        }
-        for (long index = Math.max(hop.throughIndex, throughIndex - ENTRIES) + 1; index <= throughIndex; index++) {
-            int slot = (int) (index & ENTRIES - 1);
-            long nanos = appendedNanos.get(slot);
-            if (indices.get(slot) == index) {
-                long took = Math.max(0, Math.min(nowNanos - nanos, LONGEST_NANOS));
-                hop.nanos.recordValue(took);
-                hop.times.record(took, 1);
-            }
-        }
-        hop.throughIndex = throughIndex;
     }
 
     /** The append time of an entry, or {@link #FORGOTTEN}. */

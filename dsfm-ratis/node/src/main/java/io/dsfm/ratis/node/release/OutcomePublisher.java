@@ -19,9 +19,7 @@ final class OutcomePublisher {
         Outcome.Builder builder = header(outcome).setProvisional(isProvisional);
         Response answer = outcome.response();
         if (answer != null) {
-            builder.setIndex(answer.resultIndex())
-                    .setSequence(answer.sequence())
-                    .setTimestampNanos(answer.timestampNanos());
+            builder.setTimestampNanos(answer.timestampNanos());
         }
         if (outcome.kind() == io.dsfm.ratis.core.OutcomeKind.OUT_OF_ORDER) {
             builder.setExpectedRequestNumber(outcome.detail());
@@ -32,20 +30,17 @@ final class OutcomePublisher {
 
     /** Encodes the confirmation, revocation or abandonment of a provisional outcome. */
     static Outcome settlement(io.dsfm.ratis.core.Outcome outcome, Settlement settlement) {
-        Outcome.Builder builder = header(outcome).setSettlement(settlement);
-        Response answer = outcome.response();
-        if (answer != null) {
-            builder.setIndex(answer.resultIndex()).setSequence(answer.sequence());
-        }
-        return builder.build();
+        return header(outcome).setSettlement(settlement).build();
     }
 
     private static Outcome.Builder header(io.dsfm.ratis.core.Outcome outcome) {
-        return Outcome.newBuilder()
+        Outcome.Builder builder = Outcome.newBuilder()
                 .setClientId(outcome.clientId())
                 .setSessionId(outcome.sessionId())
                 .setRequestNumber(outcome.number())
                 .setKind(kind(outcome.kind()));
+        Response answer = outcome.response();
+        return answer == null ? builder : builder.setIndex(answer.resultIndex()).setSequence(answer.sequence());
     }
 
     private static void addOutput(Outcome.Builder builder, @Nullable Response answer) {

@@ -9,7 +9,6 @@ import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.ReleaseGate;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.gateway.OutcomeSink;
 import io.dsfm.ratis.gateway.RefusedException;
@@ -43,8 +42,6 @@ import org.jspecify.annotations.Nullable;
 public final class ReleaseAgent {
 
     private static final long IDLE_NANOS = 100_000_000L;
-    /** How long shutdown waits for the release thread before abandoning it. */
-    private static final long STOP_MILLIS = 10_000;
     /** Short, because a turn of the duty cycle never blocks. */
     private static final long TURN_NANOS_MAX = 1_000_000_000L;
 
@@ -62,7 +59,7 @@ public final class ReleaseAgent {
     private int self;
     private final BooleanSupplier lease;
     private final LongSupplier nanoClock;
-    private final HopTimes hops = new HopTimes();
+    final HopTimes hops = new HopTimes();
     private final Consumer<EntryId> acknowledgements;
     private final DutyThread duty;
     private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
@@ -150,11 +147,6 @@ public final class ReleaseAgent {
     }
 
     /** Stops the release thread, abandoning it if it hangs. */
-    public void stop() throws InterruptedException {
-        stop(STOP_MILLIS);
-    }
-
-    /** Like {@link #stop()} with a custom timeout, for tests. */
     public void stop(long timeoutMillis) throws InterruptedException {
         duty.stop(timeoutMillis, TURN_NANOS_MAX);
     }
@@ -187,12 +179,12 @@ public final class ReleaseAgent {
             gate.onLease(lease.getAsBoolean());
         }
         isBusy |= arbitration.doWork(passTime());
-        hops.onExecuted(arbitration.mostExecuted().index(), lastClockNanos);
+        hops.executed.onReached(arbitration.mostExecuted().index(), lastClockNanos);
 
         if (!isSuspended) {
             gate.onCommitted(commitIndex);
         }
-        hops.onCommitted(commitIndex, lastClockNanos);
+        hops.committed.onReached(commitIndex, lastClockNanos);
         if (isLeader && level != ReleaseLevel.COMMITTED) {
             countOwnAcknowledgement();
         }
@@ -204,9 +196,9 @@ public final class ReleaseAgent {
     }
 
     private void publish() {
-        comparedPosition = arbitration.comparedPosition();
-        if (decidedPosition != arbitration.decidedPosition()) {
-            decidedPosition = arbitration.decidedPosition();
+        comparedPosition = arbitration.arbiter.comparedPosition();
+        if (decidedPosition != arbitration.arbiter.decidedPosition()) {
+            decidedPosition = arbitration.arbiter.decidedPosition();
             for (Instance instance : instances) {
                 if (instance.isHeldBack()) {
                     instance.signal();
@@ -245,7 +237,7 @@ public final class ReleaseAgent {
             acknowledged = most;
         }
         onExecuted(self, term, most);
-        hops.onCovered(cover.coveredIndex(), lastClockNanos);
+        hops.covered.onReached(cover.coveredIndex(), lastClockNanos);
     }
 
     /** This node has gained or lost leadership in {@code newTerm}. */
@@ -374,11 +366,6 @@ public final class ReleaseAgent {
         duty.signal();
     }
 
-    /** Sets the session window and timeout reported to clients. */
-    public void settings(Settings settings) {
-        command(() -> publisher.settings(settings));
-    }
-
     /** Routes the outcomes of this session and sender to {@code sink}. */
     public void attach(long clientId, long sessionId, Owner sender, OutcomeSink sink) {
         command(() -> publisher.attach(clientId, sessionId, sender, sink));
@@ -423,12 +410,12 @@ public final class ReleaseAgent {
 
     /** Each instance's arbitration statistics. */
     public CompletableFuture<List<InstanceScore>> scores() {
-        return ask(arbitration::scores);
+        return ask(() -> List.of(arbitration.arbiter.scores()));
     }
 
     /** The last position that is decided, or that a trusted instance has offered. */
     CompletableFuture<Long> highestPosition() {
-        return ask(arbitration::highestPosition);
+        return ask(arbitration.arbiter::highestPosition);
     }
 
     public QueryBans queryBans() {
@@ -437,7 +424,7 @@ public final class ReleaseAgent {
 
     /** The exchange with other nodes about fallbacks. */
     public FallbackAgent fallbacks() {
-        return arbitration.fallbacks();
+        return arbitration.fallbacks;
     }
 
     /** Registers the latency metrics. */
@@ -449,11 +436,6 @@ public final class ReleaseAgent {
     /** Release latencies measured while this node led, for each release level that had results. */
     public List<ReleaseTimes> times() {
         return times.counted();
-    }
-
-    /** The per-entry latencies, to which the appending thread reports. */
-    public HopTimes hops() {
-        return hops;
     }
 
     /** The number of unreleased outcomes. */

@@ -43,15 +43,17 @@ public final class ResultPublisher implements ReleaseEffects {
     private final StreamAgent stream;
     private final Counter keyRetries = new Counter();
     private final Counter keyRefusals = new Counter();
-    private Settings settings = Settings.INITIAL;
+    private final Settings settings;
     private long releasedPosition;
     private long finalSequence;
     private long finalChainDigest = Digest64.EMPTY;
     private long provisional;
     private long revoked;
 
-    public ResultPublisher(StreamAgent stream) {
+    /** {@code settings} has the window and timeout reported to clients when they open a session. */
+    public ResultPublisher(StreamAgent stream, Settings settings) {
         this.stream = stream;
+        this.settings = settings;
     }
 
     /** Registers the counters for idempotency keys. */
@@ -250,11 +252,6 @@ public final class ResultPublisher implements ReleaseEffects {
         finalSequence = sequence;
         finalChainDigest = chainDigest;
         stream.onRestored(sequence, chainDigest);
-    }
-
-    /** Sets the window and timeout reported to clients when they open a session. */
-    void settings(Settings newSettings) {
-        settings = newSettings;
     }
 
     void attach(long clientId, long sessionId, Owner sender, OutcomeSink sink) {

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -193,20 +193,15 @@ public final class SkipAgent {
     }
 
     private boolean hasCheckpoint(Skip input) {
+        Predicate<Input> isCheckpoint =
+                later -> later instanceof Input.Checkpoint checkpoint && checkpoint.sequence() >= input.sequence();
         long through = feed.lastIndex();
-        for (InputBatch batch = after(input.index(), through); batch != null; batch = after(batch.index(), through)) {
-            for (Input later : batch.inputs()) {
-                if (later instanceof Input.Checkpoint checkpoint && checkpoint.sequence() >= input.sequence()) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private @Nullable InputBatch after(long index, long through) {
         try {
-            return feed.read(index, through);
+            InputBatch batch = feed.read(input.index(), through);
+            while (batch != null && batch.inputs().stream().noneMatch(isCheckpoint)) {
+                batch = feed.read(batch.index(), through);
+            }
+            return batch != null;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the log: " + e.getMessage(), e);
         }

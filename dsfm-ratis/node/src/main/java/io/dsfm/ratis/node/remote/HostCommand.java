@@ -47,25 +47,18 @@ final class HostCommand {
      */
     static List<String> of(ProcessOptions options, boolean isBackground) throws IOException {
         List<String> command = new ArrayList<>(isBackground ? LOW_PRIORITY : List.of());
-        if (!options.command().isEmpty()) {
-            command.addAll(options.command());
-            return command;
-        }
-        command.addAll(java(options, isBackground));
-        command.add(HostMain.class.getName());
+        command.addAll(options.command().isEmpty() ? java(options, isBackground, HostMain.class) : options.command());
         return command;
     }
 
     /** Returns the command for a counterexample search. */
     static List<String> ofSearch(ProcessOptions options) throws IOException {
         List<String> command = new ArrayList<>(LOW_PRIORITY);
-        command.addAll(java(options, true));
-        command.add(SearchMain.class.getName());
+        command.addAll(java(options, true, SearchMain.class));
         return command;
     }
 
-    /** Returns the Java executable, options and class path, without the main class. */
-    private static List<String> java(ProcessOptions options, boolean isBackground) throws IOException {
+    private static List<String> java(ProcessOptions options, boolean isBackground, Class<?> main) throws IOException {
         if (!JvmFlags.canStartChild()) {
             throw new IOException(JvmFlags.NO_CHILD);
         }
@@ -87,6 +80,7 @@ final class HostCommand {
         command.addAll(options.options()); // last, so that they take precedence
         command.add("-cp");
         command.add(archive.isEmpty() ? JvmFlags.classPath() : JvmFlags.classPathForArchive());
+        command.add(main.getName());
         return command;
     }
 

@@ -56,11 +56,11 @@ final class HostProcess {
     private volatile boolean acceptsCallers;
     private volatile String why = "it exited unexpectedly";
 
-    private HostProcess(Process process, HostConnector connector, String label, boolean isShadow, Runnable onEnd) {
-        this.isShadow = isShadow;
+    private HostProcess(Process process, InstanceProfile profile, Runnable onEnd) {
         this.process = process;
-        this.connector = connector;
-        this.label = label;
+        this.connector = new HostConnector(process.getInputStream(), process.getOutputStream());
+        this.label = profile.label();
+        this.isShadow = profile.isShadow();
         this.onEnd = onEnd;
     }
 
@@ -73,12 +73,7 @@ final class HostProcess {
         Process process = new ProcessBuilder(HostCommand.of(options, profile.isShadow()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        HostProcess host = new HostProcess(
-                process,
-                new HostConnector(process.getInputStream(), process.getOutputStream()),
-                profile.label(),
-                profile.isShadow(),
-                onEnd);
+        HostProcess host = new HostProcess(process, profile, onEnd);
         Daemons.start("process-" + profile.label(), host::watch);
         return host;
     }
@@ -199,7 +194,8 @@ final class HostProcess {
             Thread.currentThread().interrupt();
         }
         connector.link().onEnded();
-        LOG.info("host process exited: instance={}, pid={}, status={}, {}", label, pid(), exit(), why);
+        Object status = process.isAlive() ? "unknown" : process.exitValue();
+        LOG.info("host process exited: instance={}, pid={}, status={}, {}", label, pid(), status, why);
         onEnd.run();
     }
 
@@ -208,10 +204,6 @@ final class HostProcess {
         return isShadow
                 ? process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos()
                 : 0;
-    }
-
-    private Object exit() {
-        return process.isAlive() ? "unknown" : process.exitValue();
     }
 
     /**

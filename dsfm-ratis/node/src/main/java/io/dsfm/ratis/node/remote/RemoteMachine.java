@@ -174,13 +174,8 @@ class RemoteMachine implements PipelinedMachine {
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
-        put(
-                MessageType.TIMER,
-                context.index(),
-                context.sequence(),
-                context.timestampNanos(),
-                timerId,
-                flags(context.isReplay()));
+        int flags = flags(context.isReplay());
+        put(MessageType.TIMER, context.index(), context.sequence(), context.timestampNanos(), timerId, flags);
         call(timeout);
         takeOutput(false, outputs);
     }

@@ -8,7 +8,6 @@ import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.join.Rivals;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
@@ -49,11 +48,8 @@ public record ReadRequests(
         }
         Long asOfNanos = staleness.asOfNanos(); // read first, so that the queried state is at least this fresh
         if (asOfNanos == null) {
-            return CompletableFuture.failedFuture(new RefusedException(Refusal.newBuilder()
-                    .setReason(RefusalReason.BUSY)
-                    .setDetail("this node has not heard from a leader yet, so the age of its state is unknown")
-                    .setLeader(leadership.leader())
-                    .build()));
+            String why = "this node has not heard from a leader yet, so the age of its state is unknown";
+            return CompletableFuture.failedFuture(new RefusedException(leadership.refusal(RefusalReason.BUSY, why)));
         }
         return execution
                 .release()
@@ -62,19 +58,16 @@ public record ReadRequests(
     }
 
     public void subscribe(Subscribe request, StreamSink sink) {
+        String refusal = rivals.refusal();
         if (execution.isRestoring()) {
             execution.stream().redirect(request, sink, "this node is restoring its state");
+        } else if (refusal == null) {
+            execution.stream().subscribe(request, sink);
         } else {
-            String refusal = rivals.refusal();
-            if (refusal == null) {
-                execution.stream().subscribe(request, sink);
-                return;
-            }
+            // With this reason, clients of every version try another node.
             sink.onEnded(StreamEnded.newBuilder()
                     .setSubscriptionId(request.getSubscriptionId())
-                    .setReason(
-                            StreamEndReason
-                                    .STREAM_TOO_MANY) // with this reason, clients of every version try another node
+                    .setReason(StreamEndReason.STREAM_TOO_MANY)
                     .setResumeSequence(request.getFromSequence())
                     .setDetail(refusal)
                     .build());

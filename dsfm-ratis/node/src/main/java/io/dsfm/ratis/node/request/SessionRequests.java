@@ -80,11 +80,7 @@ public final class SessionRequests {
         }
         if (!owners.of(sink.caller().name()).isNone() && compatibility.isOwnerSupportPending()) {
             // The client id would have no owner. The client retries, and the leader appends the first entry unprompted.
-            return Refusal.newBuilder()
-                    .setReason(RefusalReason.BUSY)
-                    .setDetail("the group is new, and its first entry is not committed yet")
-                    .setLeader(leadership.leader())
-                    .build();
+            return leadership.refusal(RefusalReason.BUSY, "the group is new, and its first entry is not committed yet");
         }
         execution
                 .release()

@@ -146,7 +146,7 @@ public final class StreamAgent implements Runnable {
 
     /** Rejects a subscription with the reason that makes a client try another node. */
     public void redirect(Subscribe request, StreamSink sink, String detail) {
-        sink.onEnded(ended(request, StreamEndReason.STREAM_TOO_MANY, request.getFromSequence(), detail));
+        reject(request, sink, StreamEndReason.STREAM_TOO_MANY, detail);
     }
 
     public void credit(long subscriptionId, long bytes, long maxBytes, StreamSink sink) {
@@ -334,15 +334,13 @@ public final class StreamAgent implements Runnable {
 
     /** Checks the next result, and returns whether it has to be stored. */
     private boolean accept(long sequence, long outputDigest, long chainDigest) {
-        switch (check.onResult(sequence, outputDigest, chainDigest)) {
-            case CONTINUES -> {
-                // the normal case
-            }
-            case RESTARTS -> discard(sequence - 1, "this node sent results from an instance that diverged");
-            case WRONG -> {
-                discard(sequence, DIFFERS_FROM_LEADER);
-                return false;
-            }
+        StreamCheck.Verdict verdict = check.onResult(sequence, outputDigest, chainDigest);
+        if (verdict == StreamCheck.Verdict.WRONG) {
+            discard(sequence, DIFFERS_FROM_LEADER);
+            return false;
+        }
+        if (verdict == StreamCheck.Verdict.RESTARTS) {
+            discard(sequence - 1, "this node sent results from an instance that diverged");
         }
         return store.isWanted(sequence);
     }
@@ -406,7 +404,7 @@ public final class StreamAgent implements Runnable {
                 isFull ? "too many subscriptions on this node: accepted: " + SUBSCRIPTIONS_MAX : validate(request);
         if (!problem.isEmpty()) {
             StreamEndReason reason = isFull ? StreamEndReason.STREAM_TOO_MANY : StreamEndReason.STREAM_INVALID;
-            sink.onEnded(ended(request, reason, request.getFromSequence(), problem));
+            reject(request, sink, reason, problem);
             return;
         }
         oldest = store.oldest();
@@ -414,8 +412,7 @@ public final class StreamAgent implements Runnable {
                 ? store.oldest()
                 : request.getFromSequence() == 0 ? store.last() + 1 : request.getFromSequence();
         if (from < store.oldest()) {
-            sink.onEnded(ended(
-                    request, StreamEndReason.STREAM_TOO_OLD, from, "results are no longer retained: sequence=" + from));
+            reject(request, sink, StreamEndReason.STREAM_TOO_OLD, "results are no longer retained: sequence=" + from);
             return;
         }
         Subscription subscription = new Subscription(
@@ -443,13 +440,13 @@ public final class StreamAgent implements Runnable {
                 : "";
     }
 
-    private StreamEnded ended(Subscribe request, StreamEndReason reason, long resumeSequence, String detail) {
-        return StreamEnded.newBuilder()
+    private void reject(Subscribe request, StreamSink sink, StreamEndReason reason, String detail) {
+        sink.onEnded(StreamEnded.newBuilder()
                 .setSubscriptionId(request.getSubscriptionId())
                 .setReason(reason)
-                .setResumeSequence(resumeSequence)
+                .setResumeSequence(request.getFromSequence())
                 .setOldestSequence(oldest)
                 .setDetail(detail)
-                .build();
+                .build());
     }
 }

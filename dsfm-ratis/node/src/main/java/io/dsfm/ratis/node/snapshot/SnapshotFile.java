@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.snapshot;
 
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.disk.StepwiseTruncation;
 import java.io.BufferedInputStream;
@@ -65,16 +66,10 @@ public final class SnapshotFile {
     /** Writes a new file and fsyncs it. */
     public static void write(Path file, Identity identity, Writer content) throws IOException {
         writeUnforced(file, identity, content, new WriteControl(false));
-        force(file);
+        DurableFile.force(file);
     }
 
-    static void force(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.force(true);
-        }
-    }
-
-    /** Writes a new file, which is not durable until {@link #force}. */
+    /** Writes a new file, which is not durable until it is fsynced. */
     static void writeUnforced(Path file, Identity identity, Writer content, WriteControl control) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             CRC32C crc = new CRC32C();

@@ -164,33 +164,24 @@ public final class SnapshotStore {
     private Temporary createTemporary(EntryId entry, WriteControl control, Creation creation) throws IOException {
         SnapshotName stored = directory.snapshot(entry);
         Path file = directory.temporary().resolve(stored.file().getFileName() + TEMPORARY_SUFFIX);
-        Temporary temporary = new Temporary(file, stored);
         Files.deleteIfExists(file);
-        boolean isWritten = false;
         try {
             creation.create(file);
-            isWritten = true;
-            return temporary;
-        } finally {
-            if (!isWritten) { // on a full disk, a partial file would take space from the log
-                // After a cancellation, an election may be waiting for this thread's instance.
-                try (DeferredDeletion held =
-                        control.isCancelled() ? DeferredDeletion.ofSnapshot(file) : DeferredDeletion.of(List.of())) {
-                    Files.deleteIfExists(file);
-                }
+            return new Temporary(file, stored);
+        } catch (Throwable e) { // on a full disk, a partial file would take space from the log
+            // After a cancellation, an election may be waiting for this thread's instance.
+            try (DeferredDeletion held =
+                    control.isCancelled() ? DeferredDeletion.ofSnapshot(file) : DeferredDeletion.of(List.of())) {
+                Files.deleteIfExists(file);
             }
+            throw e;
         }
-    }
-
-    /** Returns the path that a published snapshot with this last entry has. */
-    public Path fileOf(EntryId entry) {
-        return directory.snapshot(entry).file();
     }
 
     /** Fsyncs and checksums a temporary snapshot, which can take seconds. Deletes the file on failure. */
     public Sealed seal(Temporary written) throws IOException {
         try {
-            SnapshotFile.force(written.file());
+            DurableFile.force(written.file());
             return new Sealed(written, SnapshotHandle.of(written.stored(), written.file()));
         } catch (IOException e) {
             discard(written);

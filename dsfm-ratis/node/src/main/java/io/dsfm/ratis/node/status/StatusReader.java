@@ -14,13 +14,13 @@ import io.dsfm.ratis.node.upgrade.shadow.Shadows;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.raft.Raft;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Collects the node's status for {@code dsfm status} and monitoring.
@@ -62,22 +62,18 @@ public final class StatusReader {
 
     /** The full status, assembled in the common pool so that it does not delay instances or results. */
     public CompletableFuture<Status> read() {
-        List<CompletableFuture<InstanceStatus.Builder>> instances = new ArrayList<>();
-        for (Instance instance : execution.instances()) {
-            instances.add(ask(instance));
-        }
+        List<CompletableFuture<InstanceStatus.Builder>> instances =
+                execution.instances().stream().map(this::ask).toList();
         return CompletableFuture.allOf(instances.toArray(CompletableFuture<?>[]::new))
                 .thenCombineAsync(execution.release().scores(), (done, scores) -> {
-                    Status.Builder status = status();
+                    Status.Builder status =
+                            status(instance -> instances.get(instance.ordinal()).join(), scores);
                     metrics.forEachValue(status::putMetrics);
-                    for (int i = 0; i < instances.size(); i++) {
-                        status.addInstances(withScore(instances.get(i).join(), scores.get(i)));
-                    }
-                    return withShadows(status);
+                    return status.build();
                 });
     }
 
-    private Status.Builder status() {
+    private Status.Builder status(Function<Instance, InstanceStatus.Builder> describe, List<InstanceScore> scores) {
         Released released = execution.release().released();
         Progress reached = execution.mostAdvanced().progress();
         Status.Builder status = Status.newBuilder();
@@ -96,7 +92,13 @@ public final class StatusReader {
                 .setHalted(execution.release().isHalted())
                 .addAllReleaseTimes(execution.release().times());
         divergenceText.describe(status);
-        return status;
+        for (Instance instance : execution.instances()) {
+            InstanceStatus.Builder described = describe.apply(instance);
+            status.addInstances(
+                    scores.isEmpty() ? described.build() : withScore(described, scores.get(instance.ordinal())));
+        }
+        long sequence = execution.mostAdvanced().progress().sequence();
+        return status.addAllInstances(shadows.status(status.getInstancesCount(), sequence));
     }
 
     /** A cheaper status without digests and metrics, which does not interrupt the instances. */
@@ -105,23 +107,7 @@ public final class StatusReader {
                 .release()
                 .scores()
                 .completeOnTimeout(List.of(), INSTANCE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                .thenApplyAsync(scores -> {
-                    Status.Builder status = status();
-                    for (Instance instance : execution.instances()) {
-                        InstanceStatus.Builder described = describe(instance);
-                        status.addInstances(
-                                scores.isEmpty()
-                                        ? described.build()
-                                        : withScore(described, scores.get(instance.ordinal())));
-                    }
-                    return withShadows(status);
-                });
-    }
-
-    private Status withShadows(Status.Builder status) {
-        long reached = execution.mostAdvanced().progress().sequence();
-        return status.addAllInstances(shadows.status(status.getInstancesCount(), reached))
-                .build();
+                .thenApplyAsync(scores -> status(this::describe, scores).build());
     }
 
     private CompletableFuture<InstanceStatus.Builder> ask(Instance instance) {

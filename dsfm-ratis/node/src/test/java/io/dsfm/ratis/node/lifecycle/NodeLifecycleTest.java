@@ -117,14 +117,14 @@ final class NodeLifecycleTest {
         assertThat(lifecycle.beginStop()).isEqualTo(FAILED);
         lifecycle.endStop();
 
-        assertThatThrownBy(lifecycle::awaitTermination).hasCause(cause);
+        assertThatThrownBy(lifecycle.termination()::get).hasCause(cause);
     }
 
     @Test
     void removalEndsTheWaitWithoutAnError() throws Exception {
         assertThat(lifecycle.remove()).isTrue();
 
-        lifecycle.awaitTermination();
+        lifecycle.termination().get();
         assertThat(lifecycle.beginStop()).isEqualTo(REMOVED);
     }
 
@@ -141,7 +141,7 @@ final class NodeLifecycleTest {
         assertThat(lifecycle.isTransferring()).isTrue();
 
         lifecycle.endStop();
-        lifecycle.awaitTermination();
+        lifecycle.termination().get();
         assertThat(lifecycle.state()).isEqualTo(NodeState.STOPPED);
     }
 }

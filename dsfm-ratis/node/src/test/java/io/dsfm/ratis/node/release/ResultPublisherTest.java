@@ -6,6 +6,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.gateway.RecordingSink;
 import io.dsfm.ratis.node.results.StreamAgent;
 import io.dsfm.ratis.proto.Outcome;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Test;
 /** To whom outcomes go. */
 final class ResultPublisherTest {
 
-    private final ResultPublisher publication =
-            new ResultPublisher(new StreamAgent(NodeConfig.Stream.DEFAULT, Path.of("unused"), () -> 0L));
+    private final ResultPublisher publication = new ResultPublisher(
+            new StreamAgent(NodeConfig.Stream.DEFAULT, Path.of("unused"), () -> 0L), Settings.INITIAL);
 
     private static final class Sink extends RecordingSink {
         private final List<Long> clients = new ArrayList<>();

@@ -4,7 +4,6 @@ import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -14,6 +13,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The result records on disk: a contiguous series of segment files, of which the oldest are deleted as new ones are
@@ -59,16 +59,11 @@ final class DiskLog {
 
     /** Lists the result files, oldest first. */
     static List<Path> files(Path directory) throws IOException {
-        List<Path> files = new ArrayList<>();
-        try (DirectoryStream<Path> found = Files.newDirectoryStream(directory)) {
-            for (Path file : found) {
-                if (Segment.firstSequence(file) > 0) {
-                    files.add(file);
-                }
-            }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> Segment.firstSequence(file) > 0)
+                    .sorted(Comparator.comparingLong(Segment::firstSequence))
+                    .toList();
         }
-        files.sort(Comparator.comparingLong(Segment::firstSequence));
-        return files;
     }
 
     /**
@@ -85,7 +80,8 @@ final class DiskLog {
         long next = newest.firstSequence();
         for (int i = files.size() - 2; i >= 0; i--) {
             Segment older = Segment.found(files.get(i), next - 1);
-            addFirst(older);
+            segments.addFirst(older);
+            count(older, 1);
             next = older.firstSequence();
         }
         if (newest.results() == 0 && !segments.isEmpty()) {
@@ -98,11 +94,6 @@ final class DiskLog {
 
     private void add(Segment segment) {
         segments.addLast(segment);
-        count(segment, 1);
-    }
-
-    private void addFirst(Segment segment) {
-        segments.addFirst(segment);
         count(segment, 1);
     }
 

@@ -16,10 +16,7 @@ public record NewestResult(long sequence, long index) {
 
     /** Returns the newest intact result in a directory, if any, without modifying the files. */
     public static Optional<NewestResult> in(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return Optional.empty();
-        }
-        List<Path> files = DiskLog.files(directory);
+        List<Path> files = Files.isDirectory(directory) ? DiskLog.files(directory) : List.of();
         for (int i = files.size() - 1; i >= 0; i--) {
             Optional<NewestResult> newest = ResultsEnd.of(files.get(i)).newest();
             if (newest.isPresent()) {

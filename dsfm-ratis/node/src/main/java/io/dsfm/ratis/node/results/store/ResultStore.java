@@ -95,8 +95,7 @@ public final class ResultStore {
         if (isContinued || isBehind) {
             return true;
         }
-        boolean wasEmpty = oldest() > last;
-        reset(sequence);
+        boolean wasEmpty = !discard(sequence);
         lastChain = chainDigest;
         hasLastChain = true;
         return wasEmpty;
@@ -191,8 +190,7 @@ public final class ResultStore {
             }
             return true;
         }
-        DiskLog open = disk;
-        return open != null && readDisk(open, from, reader);
+        return disk != null && readDisk(disk, from, reader);
     }
 
     private boolean readDisk(DiskLog open, long from, Predicate<byte[]> reader) {

@@ -35,9 +35,10 @@ record ResultsEnd(Optional<NewestResult> newest, Rest rest) {
         try (FileChannel in = FileChannel.open(file, READ)) {
             long sizeBytes = in.size(); // a running node may append to the file
             long[] validBytes = {0};
-            Segment.readValidPrefix(in, first, sizeBytes, record -> {
+            Segment.scan(in, Segment.newChunk(), 0, first, sizeBytes, record -> {
                 newest[0] = new NewestResult(ResultCodec.sequence(record), ResultCodec.index(record));
                 validBytes[0] += record.length;
+                return true;
             });
             NewestResult last = newest[0];
             long next = last == null ? first : last.sequence() + 1;

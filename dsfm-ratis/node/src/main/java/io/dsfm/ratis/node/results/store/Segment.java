@@ -11,7 +11,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -80,27 +79,15 @@ final class Segment {
     static Segment resume(Path file) throws IOException {
         Segment segment = new Segment(file, firstSequence(file), firstSequence(file) - 1);
         segment.channel = FileChannel.open(file, READ, WRITE);
-        boolean isOpened = false;
         try {
             segment.survey(segment.channel);
             segment.channel.truncate(segment.sizeBytes);
             segment.channel.position(segment.sizeBytes);
-            isOpened = true;
             return segment;
-        } finally {
-            if (!isOpened) {
-                segment.abandon();
-            }
+        } catch (IOException | RuntimeException | Error e) {
+            segment.abandon();
+            throw e;
         }
-    }
-
-    /** Passes the valid records at the start of a file to the reader, up to {@code sizeBytes}. */
-    static void readValidPrefix(FileChannel in, long firstSequence, long sizeBytes, Consumer<byte[]> reader)
-            throws IOException {
-        scan(in, newChunk(), 0, firstSequence, sizeBytes, record -> {
-            reader.accept(record);
-            return true;
-        });
     }
 
     /** Writes records that {@link #onAppended} has already counted. */
@@ -143,7 +130,10 @@ final class Segment {
      * @throws IOException if the file cannot be read, or is damaged before the reader stops
      */
     void read(long from, ByteBuffer chunk, Predicate<byte[]> reader) throws IOException {
-        FileChannel in = reading();
+        if (reading == null) {
+            reading = FileChannel.open(file, READ);
+        }
+        FileChannel in = reading;
         if (!isSurveyed) {
             long expected = lastSequence;
             survey(in);
@@ -158,15 +148,6 @@ final class Segment {
         if (!scan(in, chunk, offsets.getLong(slot), sequence, sizeBytes, fromOn)) {
             throw new IOException("damaged result file: file=" + file + ", from=" + from);
         }
-    }
-
-    private FileChannel reading() throws IOException {
-        FileChannel in = reading;
-        if (in == null) {
-            in = FileChannel.open(file, READ);
-            reading = in;
-        }
-        return in;
     }
 
     /** Allocates a buffer for {@link #read}. */
@@ -186,7 +167,7 @@ final class Segment {
     }
 
     /** Reads consecutive records from a file offset, and returns false if it meets an invalid one. */
-    private static boolean scan(
+    static boolean scan(
             FileChannel in, ByteBuffer buffer, long from, long firstSequence, long end, Predicate<byte[]> reader)
             throws IOException {
         ByteBuffer chunk = buffer.clear().limit(0);

@@ -259,12 +259,8 @@ final class SnapshotJob {
                 control.bytes() / 1_000_000,
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
         SnapshotStore.Temporary file = store.writeTemporary(origin.entry(), origin.version(), content, control);
-        return new Draft(
-                file,
-                origin.sequence(),
-                origin.position(),
-                isPausing ? "paused instance" : "frozen view",
-                origin.isValid());
+        String source = isPausing ? "paused instance" : "frozen view";
+        return new Draft(file, origin.sequence(), origin.position(), source, origin.isValid());
     }
 
     /** Copies another node's snapshot, and checks it against this node's log and results. */
@@ -283,7 +279,6 @@ final class SnapshotJob {
             throw new ObsoleteException(String.valueOf(e.getMessage()));
         }
         progress = () -> working("verifying the snapshot of " + source.node());
-        boolean isAccepted = false;
         try {
             SnapshotHeader header = headerOf(file, source);
             BooleanSupplier isValid = () -> execution.feed().truncations() == truncations && execution.isFit();
@@ -293,12 +288,10 @@ final class SnapshotJob {
             if (difference != null) {
                 throw rejected(source, difference);
             }
-            isAccepted = true;
             return draft;
-        } finally {
-            if (!isAccepted) {
-                store.discard(file);
-            }
+        } catch (IOException | RuntimeException | Error e) {
+            store.discard(file);
+            throw e;
         }
     }
 

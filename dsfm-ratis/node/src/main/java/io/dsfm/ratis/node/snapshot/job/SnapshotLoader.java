@@ -132,7 +132,7 @@ public final class SnapshotLoader {
         replaced.close();
         replaced = DeferredDeletion.of(store.files());
         isSuperseded = true;
-        execution.suspend();
+        execution.feed().suspend();
     }
 
     /** Loads the leader's snapshot, passes it to {@code onLoaded}, and resumes execution. */

@@ -228,7 +228,7 @@ public final class Snapshots {
 
     /** The path of this node's snapshot that ends at {@code entry}. */
     public Path fileOf(EntryId entry) {
-        return store.fileOf(entry);
+        return store.directory().snapshot(entry).file();
     }
 
     /**

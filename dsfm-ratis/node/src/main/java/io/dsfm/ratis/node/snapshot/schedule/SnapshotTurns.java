@@ -188,11 +188,8 @@ final class SnapshotTurns {
 
     private Optional<Member> nextTurn() {
         // A voter that has not reported yet may hold a turn from the previous leader.
-        boolean isTaken = heard(member -> member.isVoter
-                        && (!member.isKnown
-                                || member.phase == Phase.PAUSED && nowNanos - member.phaseNanos < TURN_NANOS_MAX))
-                .findAny()
-                .isPresent();
+        boolean isTaken = anyHeard(member -> member.isVoter
+                && (!member.isKnown || member.phase == Phase.PAUSED && nowNanos - member.phaseNanos < TURN_NANOS_MAX));
         if (isTaken) {
             return Optional.empty();
         }
@@ -200,11 +197,8 @@ final class SnapshotTurns {
                 .max(Comparator.comparingLong(member -> nowNanos - member.phaseNanos));
         boolean mustOrder = neededIndex != NONE
                 && source().isEmpty()
-                && heard(member -> isUsable(member)
-                                && isInProgress(member)
-                                && nowNanos - member.phaseNanos < TURN_NANOS_MAX)
-                        .findAny()
-                        .isEmpty();
+                && !anyHeard(member ->
+                        isUsable(member) && isInProgress(member) && nowNanos - member.phaseNanos < TURN_NANOS_MAX);
         if (waiting.isPresent() || !mustOrder) {
             return waiting;
         }
@@ -221,11 +215,7 @@ final class SnapshotTurns {
         long executing = 1
                 + heard(other -> other != member && other.isVoter && isExecuting(other))
                         .count();
-        return !member.isVoter
-                || executing > voters / 2
-                || heard(other -> other.isVoter && isCatchingUp(other))
-                        .findAny()
-                        .isEmpty();
+        return !member.isVoter || executing > voters / 2 || !anyHeard(other -> other.isVoter && isCatchingUp(other));
     }
 
     private void grant(Member member) {
@@ -319,15 +309,13 @@ final class SnapshotTurns {
     /** Whether no member is going to supply a snapshot, so that the leader has to write its own. */
     boolean isLeaderAlone() {
         // One entry can take long, for example a conversion, or a rollback that restores a snapshot.
-        boolean isAnyComing = heard(member -> !member.isKnown
-                        || isUsable(member)
-                                && (hasNeeded(member)
-                                        || isInProgress(member)
-                                        || member.phase == Phase.RESTORING
-                                        || nowNanos - neededNanos < CATCH_UP_NANOS_MAX
-                                        || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX))
-                .findAny()
-                .isPresent();
+        boolean isAnyComing = anyHeard(member -> !member.isKnown
+                || isUsable(member)
+                        && (hasNeeded(member)
+                                || isInProgress(member)
+                                || member.phase == Phase.RESTORING
+                                || nowNanos - neededNanos < CATCH_UP_NANOS_MAX
+                                || nowNanos - member.advancedNanos < CATCH_UP_NANOS_MAX));
         // A leader that hears from no other voter is about to step down, or its followers are about to return.
         // If neither happens, its log must still be compacted.
         return !isAnyComing
@@ -402,6 +390,10 @@ final class SnapshotTurns {
     /** The matching members that are not known to be down. */
     private Stream<Member> heard(Predicate<Member> condition) {
         return members.values().stream().filter(this::isHeard).filter(condition);
+    }
+
+    private boolean anyHeard(Predicate<Member> condition) {
+        return heard(condition).findAny().isPresent();
     }
 
     /** The matching members that answered their last poll. */
