@@ -58,7 +58,6 @@ final class PeerEvents implements PeerListener {
         parts.execution.onLeader(term, leads);
     }
 
-    /** Called when an instance has executed entries. */
     void onExecuted() {
         if (peers.progress.isAcknowledging()) {
             peers.progress.reportExecuted(peers.ticker.ticks());

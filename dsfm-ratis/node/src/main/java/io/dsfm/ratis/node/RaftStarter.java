@@ -27,7 +27,6 @@ final class RaftStarter {
 
     private RaftStarter() {}
 
-    /** Starts the replica on the stored state. */
     static void start(StoredState stored, RatisReplica log, RaftListener listener, PeerWiring wiring, int entryBytesMax)
             throws ConfigException, NodeStartException {
         NodeConfig config = stored.config();

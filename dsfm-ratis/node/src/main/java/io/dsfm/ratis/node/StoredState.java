@@ -92,7 +92,6 @@ record StoredState(
         return RaftDirectory.of(directory, config.group());
     }
 
-    /** The result store's directory. */
     static Path resultsDirectory(Path directory) {
         return directory.resolve("stream");
     }

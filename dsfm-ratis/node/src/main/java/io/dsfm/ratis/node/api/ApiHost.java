@@ -19,10 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ApiHost {
 
-    /** The node's configuration. */
     NodeConfig config();
 
-    /** The port's settings. */
     default Api api() {
         return Objects.requireNonNull(config().api(), "the configuration has no api section");
     }
@@ -62,7 +60,6 @@ public interface ApiHost {
         return CompletableFuture.completedFuture(0L);
     }
 
-    /** Whether the node passes its readiness check. */
     boolean isReady();
 
     /** Counts and logs that a caller lacks a right, and returns the message for the caller. */
@@ -74,6 +71,5 @@ public interface ApiHost {
     /** The identities and methods of callers. */
     CallerPolicy callers();
 
-    /** The node's metrics. */
     MetricRegistry metrics();
 }

@@ -26,12 +26,10 @@ public interface ApiPortProvider {
         throw new IllegalArgumentException("this port knows no schemas");
     }
 
-    /** Returns the commands in a service's schema. */
     default List<MethodDescriptor> commands(byte[] schema) {
         return List.of();
     }
 
-    /** Returns the format of the tables that a page describes. */
     default TableFormat tableFormat(TablePage description) {
         throw new IllegalArgumentException("this port knows no tables");
     }

@@ -84,7 +84,6 @@ public final class ApiPorts {
         }
     }
 
-    /** Returns the format of the tables that a page describes. */
     public static TableFormat tableFormat(TablePage description) throws IOException {
         return ServiceLoader.load(ApiPortProvider.class, Installed.LOADER)
                 .findFirst()

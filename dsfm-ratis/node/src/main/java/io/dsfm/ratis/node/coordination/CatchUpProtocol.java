@@ -64,14 +64,12 @@ public final class CatchUpProtocol {
         return lease.ageNanos(System.nanoTime()) <= tolerance.toNanos() / 2;
     }
 
-    /** See {@link CatchUpTracker#isCaughtUp}. */
     public boolean isCaughtUp() {
         synchronized (tracker) {
             return tracker.isCaughtUp(System.nanoTime());
         }
     }
 
-    /** See {@link CatchUpTracker#lagNanos}. */
     public long lagNanos() {
         synchronized (tracker) {
             return tracker.lagNanos(System.nanoTime());

@@ -43,7 +43,6 @@ public record FallbackProtocol(String self, Members members, PeerNetwork network
                         FallbackMessages.decodeReply(reply, request.questions().size()));
     }
 
-    /** Handles another node's request. */
     public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
         FallbackMessages.Ask ask;
         try {

@@ -137,7 +137,6 @@ sealed interface ProgressMessage {
         }
     }
 
-    /** The reply to a {@link JoinPoll}. */
     record JoinReply(
             long pollId, JoinRule.Reply reply, @Nullable MembershipVersion version) implements ProgressMessage {
         @Override

@@ -45,13 +45,7 @@ public final class DivisionMonitor {
     private long silentTicks;
     private long timesStuck;
 
-    /**
-     * Creates the monitor.
-     *
-     * @param tickMillis the minimum interval between ticks
-     * @param removed called when this node turns out to have been removed
-     * @param fatal called when the division has closed for any other reason
-     */
+    /** {@code tickMillis} is the minimum interval between ticks. {@code removed} runs if this node was removed. */
     public DivisionMonitor(
             NodeConfig config,
             Members members,
@@ -71,7 +65,6 @@ public final class DivisionMonitor {
         this.silentTicksMax = silentMillis / tickMillis + 1;
     }
 
-    /** Called when this node requests a vote. */
     void onVoteAsked() {
         hasAsked = true;
     }

@@ -53,12 +53,7 @@ public final class FastFailover {
     /** When a node with a shorter log last probed this one. That node may have noticed the leader's exit first. */
     private volatile long probedNanos = System.nanoTime() - RECENT_NANOS;
 
-    /**
-     * Creates the failover logic of node {@code self}.
-     *
-     * @param voters the current voters, in the same order on all nodes
-     * @param isFit whether this node is fit to lead
-     */
+    /** {@code voters} must supply the current voters in the same order on all nodes. */
     public FastFailover(
             String self,
             Supplier<List<String>> voters,
@@ -78,7 +73,6 @@ public final class FastFailover {
 
     private record Designation(String leader, String designated) {}
 
-    /** Records the leader's designated successor. */
     public void onDesignated(String leader, long voterIndex) {
         List<String> known = voters.get();
         if (voterIndex < known.size()) { // otherwise the voters are changing; the leader will repeat it
@@ -137,7 +131,6 @@ public final class FastFailover {
         }
     }
 
-    /** Called when a leader is known. */
     public void onLeader() {
         exitedLeader = null;
     }

@@ -21,7 +21,6 @@ public final class LeaderChangeCounter {
         }
     }
 
-    /** Records that this node has become the leader. */
     public void onElected() {
         electionsWon.incrementAndGet();
     }

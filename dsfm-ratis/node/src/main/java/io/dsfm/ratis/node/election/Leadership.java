@@ -78,7 +78,6 @@ public record Leadership(
                         .build();
     }
 
-    /** Returns why this node rejects requests now. */
     public Refusal refusal() {
         return log.role() == RaftStatus.Role.LEADER
                 ? refusal(RefusalReason.BUSY, leadersReason())

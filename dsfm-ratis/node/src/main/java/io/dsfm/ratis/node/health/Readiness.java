@@ -53,12 +53,6 @@ public final class Readiness implements Runnable {
 
     private volatile long behind;
 
-    /**
-     * The result of a check.
-     *
-     * @param isHealthy whether the check passed
-     * @param reason a human-readable explanation
-     */
     public record Verdict(boolean isHealthy, String reason) {}
 
     public Readiness(
@@ -121,7 +115,6 @@ public final class Readiness implements Runnable {
                                 + Duration.ofNanos(silentNanos).toSeconds() + " s");
     }
 
-    /** Readiness: whether the node is doing its job in the group. */
     public Verdict ready() {
         String problem = stateProblem();
         problem = problem == null ? local.problem() : problem;

@@ -31,7 +31,6 @@ public interface ExecutionView {
     /** The highest index whose results may be released at the group's level. */
     long releasableIndex();
 
-    /** The view of a node's execution, at the group's release level. */
     static ExecutionView of(Execution execution, ReleaseLevel level) {
         return new ExecutionView() {
             @Override

@@ -77,12 +77,7 @@ public final class InputPath {
 
     private long lastTimestampNanos;
 
-    /**
-     * Creates the input path without starting it.
-     *
-     * @param nanoClock a monotonic clock
-     * @param refusals explains to a client why its input was refused
-     */
+    /** {@code refusals} explains to a client why its input was refused. */
     public InputPath(
             NodeConfig.Limits limits,
             LeaderInputs leaderInputs,
@@ -195,7 +190,6 @@ public final class InputPath {
         return hasWaiting() && !pipeline.isFull() && !isHeldBack();
     }
 
-    /** The number of queued inputs. */
     public int waiting() {
         return waiting.size();
     }

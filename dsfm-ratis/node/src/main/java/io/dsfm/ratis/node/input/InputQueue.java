@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class InputQueue {
 
-    /** The limit on the payloads of all waiting inputs. */
     static final long PAYLOAD_BYTES_MAX = 64L << 20;
 
     /** Enough for the entry's header and one of each of the leader's own inputs. */

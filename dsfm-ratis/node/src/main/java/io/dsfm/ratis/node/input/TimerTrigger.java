@@ -39,7 +39,6 @@ final class TimerTrigger {
         }
     }
 
-    /** See {@link InFlightInput#end}. */
     void onAppended(long index) {
         inFlight.end(index);
     }

@@ -65,7 +65,6 @@ final class VersionBarrier {
         this.nanoClock = nanoClock;
     }
 
-    /** Requests a change; see {@link InputPath#activate}. */
     CompletableFuture<Long> request(int version, long jar) {
         Activation activation = new Activation(version, jar, nanoClock.getAsLong(), new CompletableFuture<>());
         return requested.compareAndSet(null, activation)

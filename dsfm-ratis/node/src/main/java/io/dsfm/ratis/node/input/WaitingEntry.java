@@ -71,7 +71,6 @@ final class WaitingEntry {
         }
     }
 
-    /** Appends the inputs to an entry. */
     void copyTo(ByteBuffer entry) {
         entry.put(encoded.array(), 0, encoded.position());
     }

@@ -41,7 +41,6 @@ public final class DigestSchedule {
     /** Receives each slow digest, on the instance's thread. */
     @FunctionalInterface
     public interface Listener {
-        /** The instance with this ordinal took {@code costNanos} for a digest. */
         void onSlow(int ordinal, long costNanos);
     }
 
@@ -135,7 +134,6 @@ public final class DigestSchedule {
         return costs.get(ordinal).lastNanos;
     }
 
-    /** Returns how many periodic digests were skipped. */
     public synchronized long skipped() {
         return skipped;
     }

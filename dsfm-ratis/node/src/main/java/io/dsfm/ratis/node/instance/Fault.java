@@ -22,7 +22,6 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
     private static final Pattern NOT_APPLICATION = Pattern.compile("(java|jdk|sun|com\\.google\\.protobuf"
             + "|io\\.dsfm\\.(service|shaded|ratis\\.(core|host|jar|thread|version|node\\.[a-z]+)))\\.");
 
-    /** What went wrong. */
     public enum Kind {
         /** The call has lasted for {@code arbiter.stall}. */
         STALLED("stalled in"),

@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Instance implements Runnable {
 
-    /** The capacity of the outcome queue. */
     public static final int OUTCOMES_WAITING_MAX = 8_192;
     /** The maximum number of timers that one input can fire. */
     public static final int TIMERS_FIRED_MAX = 256;
@@ -161,13 +160,11 @@ public final class Instance implements Runnable {
         isPaused = true;
     }
 
-    /** Resumes executing entries. */
     public void resume() {
         isPaused = false;
         wake.signal();
     }
 
-    /** Like {@link #execute(long, Task)}, without waiting for an index. */
     public <T> CompletableFuture<T> execute(Task<T> task) {
         return execute(0, task);
     }
@@ -461,7 +458,6 @@ public final class Instance implements Runnable {
         listener.onProgress(this);
     }
 
-    /** Returns the instance's position in the node's configuration, from 0. */
     public int ordinal() {
         return ordinal;
     }

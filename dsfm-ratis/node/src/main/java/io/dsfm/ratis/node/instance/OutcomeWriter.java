@@ -31,7 +31,6 @@ final class OutcomeWriter {
         this.onFull = onFull;
     }
 
-    /** Returns the listener for the outcomes of one entry. */
     OutcomeListener ofEntry(Replica replica, boolean isReplay) {
         return new OutcomeListener() {
             @Override
@@ -65,7 +64,6 @@ final class OutcomeWriter {
         }
     }
 
-    /** Queues an element, unless the instance is rebuilding. */
     void pass(Object element) {
         if (!quarantine.isRebuilding()) {
             append(element);

@@ -153,7 +153,6 @@ final class ProcessReplacement {
         return adopt(next);
     }
 
-    /** Discards the standby. */
     void cancel() {
         if (standby != null) {
             standby.replicas().close();

@@ -97,7 +97,6 @@ public final class Quarantine {
         return state.get() == InstanceState.STOPPED;
     }
 
-    /** Whether the instance is quarantined for wrong outputs. */
     boolean isFoundWrong() {
         return state.get() == InstanceState.QUARANTINED && !isSound;
     }

@@ -33,7 +33,6 @@ public final class StallWatch {
     private long lastTickNanos;
     private boolean isReported;
 
-    /** Fails a query that was abandoned. */
     public static final class AbandonedQueryException extends Exception {
         private static final long serialVersionUID = 1;
 

@@ -13,11 +13,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class UndecidedFallbacks {
 
-    /**
-     * One fallback.
-     *
-     * @param before the entry that the instance executed before the fallback's entry
-     */
+    /** {@code before} is the entry that the instance executed before the fallback's entry. */
     private record Fallback(long number, long position, EntryId before) {}
 
     /** Fallbacks that are still in the outcome queue. */
@@ -46,7 +42,6 @@ public final class UndecidedFallbacks {
         update();
     }
 
-    /** The queue was cleared. */
     synchronized void onCleared() {
         queued.clear();
         onUndone(0);

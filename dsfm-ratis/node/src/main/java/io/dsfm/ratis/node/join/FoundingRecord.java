@@ -23,7 +23,6 @@ record FoundingRecord(long foundedMillis, Set<String> met) {
 
     private static final String FILE = "founded";
 
-    /** Returns {@link Claim#sinceMillis} for a member. */
     long sinceMillis(String node) {
         return met.contains(node) ? Claim.ESTABLISHED : foundedMillis;
     }

@@ -75,11 +75,11 @@ public final class JoinCoordinator {
     private final Set<String> arrived = new HashSet<>();
     /** The founders' directory ids according to another founder, which this node passes on in turn. */
     private Set<Long> reportedFounders = Set.of();
-    /** Whether this node has taken part in bootstrapping the group during this run. */
+
     private boolean isFounder;
     /** The leader's last entry when it most recently admitted this node as a new member, or null. */
     private @Nullable EntryId leaderLastEntry;
-    /** Whether this node's addition to the group has committed during this run. */
+
     private volatile boolean isAdded;
 
     private volatile JoinState state;
@@ -203,12 +203,10 @@ public final class JoinCoordinator {
         permittedUntilNanos = System.nanoTime() + PERMIT_NANOS;
     }
 
-    /** Returns the id of the current poll round. */
     public synchronized long pollId() {
         return rule.pollId();
     }
 
-    /** Returns the id of this node's data directory. */
     public synchronized long directoryId() {
         return state.directoryId();
     }
@@ -230,11 +228,7 @@ public final class JoinCoordinator {
         return identity == JoinState.NO_IDENTITY ? "" : HexFormat.of().toHexDigits(identity);
     }
 
-    /**
-     * Builds this node's reply to a join poll.
-     *
-     * @param isNewMember whether the polling node has never voted in this group
-     */
+    /** Answers a join poll. {@code isNewMember} means that the polling node has never voted in this group. */
     public synchronized Reply reply(
             long requesterDirectoryId, boolean isNewMember, long term, EntryId last, boolean isLeader) {
         return new Reply(
@@ -394,7 +388,6 @@ public final class JoinCoordinator {
         }
     }
 
-    /** Advances Raft to a term. */
     public interface TermAdvancer {
         void advanceTo(long term) throws IOException;
     }

@@ -60,12 +60,7 @@ public final class Rivals implements Claim.Exchange {
     private volatile List<String> warnings = List.of();
     private volatile @Nullable String refusal;
 
-    /**
-     * Creates the watch.
-     *
-     * @param isMember whether this node's group lists a node
-     * @param hasLeader whether this node's group has a leader
-     */
+    /** {@code isMember} and {@code hasLeader} describe this node's own group. */
     public Rivals(
             NodeConfig config, Path directory, Predicate<String> isMember, BooleanSupplier hasLeader, Fatal fatal) {
         this.directory = directory;

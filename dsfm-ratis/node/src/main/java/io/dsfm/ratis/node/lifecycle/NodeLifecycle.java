@@ -32,7 +32,6 @@ public final class NodeLifecycle {
     /** Leadership transfers in progress, including the one that shutdown performs while {@code STOPPING}. */
     private int transfers;
 
-    /** Starts in {@link NodeState#STARTING}. */
     public NodeLifecycle(String node, String group) {
         this.node = node;
         this.group = group;
@@ -54,7 +53,6 @@ public final class NodeLifecycle {
         enter(target);
     }
 
-    /** Records the start of a leadership transfer. */
     public synchronized void beginTransfer() {
         transfers++;
         tryEnter(NodeState.TRANSFERRING);
@@ -85,7 +83,6 @@ public final class NodeLifecycle {
         return tryEnter(NodeState.STOPPING) ? previous : null;
     }
 
-    /** Enters {@code STOPPED}. */
     public synchronized void endStop() {
         if (tryEnter(NodeState.STOPPED)) {
             termination.complete(null);

@@ -70,7 +70,6 @@ public enum NodeState {
     /** Has released its ports and its data directory. */
     STOPPED;
 
-    /** Returns the states that can directly follow this one. */
     Set<NodeState> next() {
         return switch (this) {
             case STARTING -> orEnd(JOINING, RESTORING, RECOVERING, FOLLOWER, LEARNER, OBSERVER);
@@ -106,7 +105,6 @@ public enum NodeState {
         return reached.contains(target);
     }
 
-    /** Whether the node has been removed, has failed or has been closed. */
     public boolean isEnding() {
         return this == REMOVED || this == FAILED || this == STOPPING || this == STOPPED;
     }

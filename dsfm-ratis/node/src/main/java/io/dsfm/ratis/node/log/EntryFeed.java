@@ -82,12 +82,7 @@ public final class EntryFeed {
     private volatile EntryId committed = EntryId.NONE;
     private volatile Skips skips = Skips.NONE;
 
-    /**
-     * Creates a closed feed.
-     *
-     * @param readers the number of readers; the last one only watches truncations
-     * @param log the source of entries that are not cached
-     */
+    /** Creates a closed feed. The last of the {@code readers} only watches truncations. */
     public EntryFeed(int readers, LogReader log) {
         this.log = log;
         rollbackIndex = new long[readers];
@@ -288,7 +283,6 @@ public final class EntryFeed {
         knownLastIndex = isOpen ? lastIndex : UNKNOWN;
     }
 
-    /** Returns the next step for {@code reader}. */
     public Next next(int reader, long executedIndex) throws IOException {
         long seen;
         long through;

@@ -29,7 +29,6 @@ public final class FlushDelay {
     private volatile long flushedIndex;
 
     private volatile @Nullable Thread waiting;
-    /** The term of the newest committed entry. */
     private volatile long committedTerm;
     /** The term whose leader is not ready yet, or {@link #NONE_AWAITED}. */
     private final AtomicLong awaitedTerm = new AtomicLong(NONE_AWAITED);

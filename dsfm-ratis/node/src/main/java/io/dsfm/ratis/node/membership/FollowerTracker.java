@@ -27,9 +27,7 @@ public final class FollowerTracker {
     private record Report(long executedIndex, boolean isRecovering) {}
 
     private final Map<String, Report> reports = new HashMap<>();
-    /** Nodes that have disconnected. */
     private final Set<String> disconnected = new HashSet<>();
-    /** Nodes that have never connected. */
     private final Set<String> neverConnected = new HashSet<>();
     /** The order in which followers first reported. The longest-connected follower has the warmest JVM. */
     private final Map<String, Long> arrivals = new HashMap<>();
@@ -41,12 +39,9 @@ public final class FollowerTracker {
     /** The voters, or empty if all members vote. */
     private Set<String> voters = Set.of();
 
-    /** Nodes that are paused for a snapshot, or still catching up after one. */
     private Set<String> busy = Set.of();
-    /** Nodes that are loading a snapshot. */
     private Set<String> restoring = Set.of();
 
-    /** Records which nodes are busy with writing a snapshot, and which are loading one. */
     public synchronized void onSnapshots(Set<String> busyNodes, Set<String> restoringNodes) {
         busy = busyNodes;
         restoring = restoringNodes;
@@ -93,7 +88,6 @@ public final class FollowerTracker {
         neverConnected.remove(node);
     }
 
-    /** Records a follower's progress report. */
     public synchronized void onExecuted(String node, long executedIndex, boolean isRecovering) {
         reports.put(node, new Report(executedIndex, isRecovering));
         neverConnected.remove(node);
@@ -136,7 +130,6 @@ public final class FollowerTracker {
         return report.isRecovering() ? "it is still recovering entries that it may have lost" : null;
     }
 
-    /** Whether a node has reported its progress to this leader. */
     synchronized boolean hasReported(String node) {
         return reports.containsKey(node);
     }

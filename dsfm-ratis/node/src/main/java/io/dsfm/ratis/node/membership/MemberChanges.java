@@ -59,7 +59,6 @@ public final class MemberChanges {
     private static final long COMMIT_PAUSE_MILLIS = 2;
 
     private final String self;
-    /** This node's Raft address. */
     private final HostPort ownAddress;
 
     private final Members members;
@@ -93,7 +92,6 @@ public final class MemberChanges {
         this.executor = executor;
     }
 
-    /** Returns the other members, and the node that is being added. */
     public List<String> othersAndNewcomer() {
         List<String> others = members.others(self);
         String newcomer = adding().orElse(null);

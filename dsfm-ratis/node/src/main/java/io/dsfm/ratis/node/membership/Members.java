@@ -164,7 +164,6 @@ public final class Members {
         return others;
     }
 
-    /** Returns the voters' ids plus {@code self}. */
     public List<String> votersAnd(String self) {
         List<String> voters = new ArrayList<>(voters());
         if (!voters.contains(self)) {
@@ -183,7 +182,6 @@ public final class Members {
         return reported != null && reported.isBeyond(ownVersion(), next);
     }
 
-    /** Whether a reply's sender has a newer, different set of voters. */
     public boolean isOutdated(@Nullable MembershipVersion reported) {
         return reported != null && reported.isNewerThan(ownVersion());
     }

@@ -60,7 +60,7 @@ public final class MembershipTracker {
     private @Nullable MemberList stored;
     /** Whether the log has listed this node as a member during this run, even if a later entry removes it. */
     private boolean isKnownAsMember;
-    /** Whether Ratis should start elections. */
+
     private boolean shouldCampaign;
     /** The configuration that was last processed completely, or null if work remains. */
     private @Nullable Membership settled;

@@ -49,7 +49,6 @@ public record MembershipVersion(long index, long digest, long inForce) {
         return index > own.index && inForce != own.digest && inForce != own.inForce && inForce != digest(next);
     }
 
-    /** Appends the version, if any, to a message. */
     public static byte[] appendTo(byte[] message, @Nullable MembershipVersion version) {
         return version == null
                 ? message

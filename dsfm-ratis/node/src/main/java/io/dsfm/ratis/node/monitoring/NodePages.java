@@ -38,7 +38,6 @@ public record NodePages(
     /** If the release thread takes longer than this, the metrics are served without the instances' scores. */
     private static final long SCORES_MILLIS = 500;
 
-    /** The pages by path. */
     public Map<String, HttpPage> pages() {
         Map<String, HttpPage> pages = new LinkedHashMap<>();
         pages.put("/livez", accept -> answer(readiness.live()));

@@ -91,7 +91,6 @@ public final class RecoveryState {
         acknowledge(EntryId.NONE);
     }
 
-    /** See {@link VoteRule#onAdmitted}. */
     public synchronized void onAdmitted(EntryId leaderLastEntry) {
         rule.onAdmitted(leaderLastEntry);
     }
@@ -119,7 +118,6 @@ public final class RecoveryState {
         return rule.decide(appliedIndex, lastLog);
     }
 
-    /** See {@link VoteRule#candidacyIndex}. */
     public synchronized long candidacyIndex(long appliedIndex, EntryId ownLast) {
         return rule.candidacyIndex(appliedIndex, ownLast);
     }
@@ -156,7 +154,6 @@ public final class RecoveryState {
         rule.onLog(lastLog);
     }
 
-    /** Abandons any poll in progress. */
     public synchronized void endPoll() {
         isPolling = false;
     }

@@ -203,7 +203,6 @@ final class Arbitration implements ArbiterEffects {
         return fallbacks.rule(fallback, isUnanimous);
     }
 
-    /** Quarantines an instance for a reason found outside the arbiter. */
     void distrust(int instance, QuarantineReason reason) {
         if (reason == QuarantineReason.DISAGREED) { // with the leader's checkpoint
             arbiter.forgetResults();

@@ -71,7 +71,6 @@ final class ClientSinks {
         return byClient.isEmpty();
     }
 
-    /** All distinct sinks. */
     Set<OutcomeSink> all() {
         Set<OutcomeSink> all = new LinkedHashSet<>();
         byClient.values().forEach(attached -> attached.forEach(one -> all.add(one.sink)));

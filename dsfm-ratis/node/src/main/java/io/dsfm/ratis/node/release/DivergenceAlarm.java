@@ -29,12 +29,7 @@ public final class DivergenceAlarm {
     private volatile @Nullable Divergence last;
     private volatile Supplier<String> suspect = () -> "";
 
-    /**
-     * Creates the alarm for a node.
-     *
-     * @param instances the number of instances
-     * @param names maps an instance's ordinal to its current label
-     */
+    /** {@code names} maps an instance's ordinal to its current label. */
     public DivergenceAlarm(String node, int instances, IntFunction<String> names) {
         this.node = node;
         this.names = names;
@@ -59,29 +54,24 @@ public final class DivergenceAlarm {
         LOG.error("QUARANTINED: node={}, instance={}, reason={}", node, name(instance), reason);
     }
 
-    /** A rebuilt instance is trusted again. */
     void onReadmitted(int instance) {
         LOG.warn("REBUILT: node={}, instance={}", node, name(instance));
     }
 
-    /** The node has stopped releasing results. */
     void onHalted(long position) {
         LOG.error("HALTED: node={}, instances disagree and none has a majority: position={}", node, position);
     }
 
-    /** The number of divergences. */
     public long count() {
         return count.get();
     }
 
-    /** The number of quarantines of all instances. */
     public long quarantines() {
         return IntStream.range(0, quarantines.length())
                 .mapToLong(quarantines::get)
                 .sum();
     }
 
-    /** The number of quarantines of the instance with this ordinal. */
     public long quarantines(int instance) {
         return quarantines.get(instance);
     }

@@ -55,7 +55,7 @@ public final class Execution implements InstanceListener {
 
     /** Attempts to restore a snapshot if the host process keeps getting lost and the node has no other instance. */
     private static final int ATTEMPTS_ALONE = 6;
-    /** The number of attempts if the node has other instances. */
+
     private static final int ATTEMPTS_WITH_OTHERS = 2;
 
     /** How often a waiting thread checks that the instance or release thread is still alive. */
@@ -83,18 +83,13 @@ public final class Execution implements InstanceListener {
     /** Receives progress events, on any thread. */
     public interface Listener {
 
-        /** An instance has executed more entries. */
         void onExecuted(Progress progress);
 
         /** This node, as leader, may have released results. Several threads may call this concurrently. */
         void onReleased();
     }
 
-    /**
-     * Connects instances and a release agent that have not been started.
-     *
-     * @param isDiskFirst whether results wait for the disk
-     */
+    /** Connects instances and a release agent that have not been started. */
     public Execution(
             List<Instance> instances,
             EntryFeed feed,

@@ -65,7 +65,6 @@ public final class HopTimes {
         return indices.get(slot) == index ? nanos : FORGOTTEN;
     }
 
-    /** Registers each stage's histogram, median and 99th percentile. */
     public void register(MetricRegistry metrics) {
         register(metrics, "executed", executed);
         register(metrics, "covered", covered);

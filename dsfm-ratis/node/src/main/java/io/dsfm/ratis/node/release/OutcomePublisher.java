@@ -14,7 +14,6 @@ final class OutcomePublisher {
 
     private OutcomePublisher() {}
 
-    /** Encodes the outcome of a request. */
     static Outcome encode(io.dsfm.ratis.core.Outcome outcome, boolean isProvisional) {
         Outcome.Builder builder = header(outcome).setProvisional(isProvisional);
         Response answer = outcome.response();

@@ -69,18 +69,14 @@ public final class ReleaseAgent {
 
     private volatile Runnable afterwards = () -> {};
     private volatile Released released = new Released(0, 0, Digest64.EMPTY, Watermark.NONE, 0, 0);
-    /** The number of unreleased outcomes. */
     private volatile int waiting;
-    /** All trusted instances have reached this position and agree up to it. */
     private volatile long comparedPosition;
-    /** The position of the last outcome that the arbiter has decided. */
     private volatile long decidedPosition;
 
     /** A clock that skips long pauses of this thread, so that a pause is not mistaken for a stalled instance. */
     private long turnNanos;
 
     private long lastClockNanos;
-    /** The last entry that this node acknowledged. */
     private EntryId acknowledged = EntryId.NONE;
     /** The term of the last leadership change. */
     private long term;
@@ -240,7 +236,6 @@ public final class ReleaseAgent {
         hops.covered.onReached(cover.coveredIndex(), lastClockNanos);
     }
 
-    /** This node has gained or lost leadership in {@code newTerm}. */
     public void onLeader(long newTerm, boolean leads) {
         command(() -> {
             term = newTerm;
@@ -408,7 +403,6 @@ public final class ReleaseAgent {
         });
     }
 
-    /** Each instance's arbitration statistics. */
     public CompletableFuture<List<InstanceScore>> scores() {
         return ask(() -> List.of(arbitration.arbiter.scores()));
     }
@@ -422,12 +416,10 @@ public final class ReleaseAgent {
         return queryBans;
     }
 
-    /** The exchange with other nodes about fallbacks. */
     public FallbackAgent fallbacks() {
         return arbitration.fallbacks;
     }
 
-    /** Registers the latency metrics. */
     public void register(MetricRegistry metrics) {
         hops.register(metrics);
         times.register(metrics);

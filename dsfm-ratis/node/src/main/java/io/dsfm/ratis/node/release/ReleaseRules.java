@@ -23,7 +23,6 @@ public record ReleaseRules(
         NodeConfig.Arbitration arbiter,
         BooleanSupplier lease) {
 
-    /** The configured release level. */
     public static ReleaseLevel level(NodeConfig config) {
         return ReleaseLevel.valueOf(config.release().name());
     }

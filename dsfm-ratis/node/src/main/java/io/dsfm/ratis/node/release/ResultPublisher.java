@@ -56,7 +56,6 @@ public final class ResultPublisher implements ReleaseEffects {
         this.settings = settings;
     }
 
-    /** Registers the counters for idempotency keys. */
     public void register(MetricRegistry registry) {
         registry.register("idempotency.retries", keyRetries);
         registry.register("idempotency.refusals", keyRefusals);
@@ -262,7 +261,6 @@ public final class ResultPublisher implements ReleaseEffects {
         sinks.attach(clientId, new Attached(sender, NO_SESSION, correlationId, sink, releasedPosition));
     }
 
-    /** Detaches a closed connection from these clients. */
     void detach(long[] clientIds, OutcomeSink sink) {
         for (long clientId : clientIds) {
             sinks.detach(clientId, sink);

@@ -40,18 +40,13 @@ final class HostCommand {
 
     private HostCommand() {}
 
-    /**
-     * Returns the command for an instance's host.
-     *
-     * @param isBackground whether to run at low priority on at most one core, as for a shadow
-     */
+    /** A background host, such as a shadow's, runs at low priority on at most one core. */
     static List<String> of(ProcessOptions options, boolean isBackground) throws IOException {
         List<String> command = new ArrayList<>(isBackground ? LOW_PRIORITY : List.of());
         command.addAll(options.command().isEmpty() ? java(options, isBackground, HostMain.class) : options.command());
         return command;
     }
 
-    /** Returns the command for a counterexample search. */
     static List<String> ofSearch(ProcessOptions options) throws IOException {
         List<String> command = new ArrayList<>(LOW_PRIORITY);
         command.addAll(java(options, true, SearchMain.class));

@@ -78,7 +78,6 @@ final class HostProcess {
         return host;
     }
 
-    /** Performs the handshake and returns the host's response. */
     Map<String, String> handshake(Handshake handshake) throws IOException {
         Message message = connector.handshake(handshake);
         if (message.type() == MessageType.FAILED) {

@@ -38,7 +38,6 @@ class RemoteMachine implements PipelinedMachine {
 
     private final Message request = new Message();
     private final Message answer = new Message();
-    /** Announced inputs that have not been sent. */
     private final ArrayDeque<Announced> unsent = new ArrayDeque<>();
     /** The number of inputs sent and not yet answered. */
     private int inFlight;
@@ -325,7 +324,6 @@ class RemoteMachine implements PipelinedMachine {
         require(MessageType.DONE, 0);
     }
 
-    /** Resets the state machine to its initial state. */
     void reset() {
         request.begin(MessageType.RESET);
         call(stateTimeout);
@@ -335,13 +333,11 @@ class RemoteMachine implements PipelinedMachine {
         require(MessageType.DONE, 0);
     }
 
-    /** Sends a message that has no response. */
     final void sendOneWay(MessageType type, long point) {
         requireNothingInFlight();
         exchange(() -> link.send(request.begin(type).putLong(point)));
     }
 
-    /** Sends the request and waits for the response. */
     private void call(Duration limit) {
         requireNothingInFlight();
         exchange(limit, () -> {

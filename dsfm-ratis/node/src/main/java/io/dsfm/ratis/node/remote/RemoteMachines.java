@@ -41,14 +41,7 @@ public final class RemoteMachines {
     private long startedNanos = System.nanoTime();
     private int quickExits;
 
-    /**
-     * Starts the first host process without waiting for it.
-     *
-     * @param provider the variant's provider, for its names and version
-     * @param outputBytesMax the maximum output size for one input
-     * @param timeout the time limit for one input
-     * @throws IOException if the program cannot be started
-     */
+    /** Starts the first host process without waiting for it. The output limit and the timeout apply to each input. */
     public RemoteMachines(
             InstanceProfile profile,
             ProcessOptions options,
@@ -64,7 +57,6 @@ public final class RemoteMachines {
         this.process = start();
     }
 
-    /** Sets a callback that runs whenever a host process exits. */
     public void onLost(Runnable lost) {
         onLost = lost;
     }
@@ -171,7 +163,6 @@ public final class RemoteMachines {
         return process.heapPercent();
     }
 
-    /** Whether the current host has exited. */
     public boolean isLost() {
         return !process.isAlive();
     }
@@ -197,7 +188,6 @@ public final class RemoteMachines {
         return provider;
     }
 
-    /** Returns the pid of the current host. */
     public long processId() {
         return process.pid();
     }

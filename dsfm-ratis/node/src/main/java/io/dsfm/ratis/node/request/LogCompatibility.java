@@ -24,7 +24,6 @@ public record LogCompatibility(
         BooleanSupplier hasOwners,
         BooleanSupplier awaitsGroupId) {
 
-    /** Whether all members can read an input that closes a session. */
     boolean supportsSessionClose() {
         return excludesLegacyNodes.getAsBoolean() || others.get().stream().allMatch(isIntroduced);
     }

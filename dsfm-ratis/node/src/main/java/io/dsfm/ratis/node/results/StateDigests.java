@@ -18,7 +18,6 @@ public final class StateDigests {
     /** The digest of the replicated state after the input with this sequence. */
     public record Sample(long sequence, long digest) {
 
-        /** Stands for no digest. */
         public static final Sample NONE = new Sample(0, 0);
     }
 
@@ -29,7 +28,6 @@ public final class StateDigests {
         }
     }
 
-    /** Returns the newest digest. */
     public synchronized Sample newest() {
         Map.Entry<Long, Long> last = bySequence.lastEntry();
         return last == null ? Sample.NONE : new Sample(last.getKey(), last.getValue());

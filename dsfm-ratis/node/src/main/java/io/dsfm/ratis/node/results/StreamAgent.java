@@ -42,7 +42,6 @@ public final class StreamAgent implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamAgent.class);
 
-    /** The maximum number of subscriptions per node. */
     private static final int SUBSCRIPTIONS_MAX = 1_024;
 
     private static final int RESULTS_PER_TURN = 4_096;
@@ -78,12 +77,6 @@ public final class StreamAgent implements Runnable {
     /** Whether a result was added since the last flush. Confined to the release thread. */
     private boolean isAnyAdded;
 
-    /**
-     * Creates the stream.
-     *
-     * @param config the retention limits and the timeout for slow subscribers
-     * @param directory where results are stored on disk
-     */
     public StreamAgent(NodeConfig.Stream config, Path directory, LongSupplier nanoClock) {
         this.config = config;
         this.directory = directory;
@@ -135,7 +128,6 @@ public final class StreamAgent implements Runnable {
         }
     }
 
-    /** See {@link io.dsfm.ratis.gateway.NodeService#subscribe}. */
     public void subscribe(Subscribe request, StreamSink sink) {
         if (isStopped) {
             redirect(request, sink, UNAVAILABLE);
@@ -242,7 +234,6 @@ public final class StreamAgent implements Runnable {
         return oldest;
     }
 
-    /** Returns the newest retained sequence. */
     public long newest() {
         return newest;
     }

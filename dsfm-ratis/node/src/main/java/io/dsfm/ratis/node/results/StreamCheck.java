@@ -24,7 +24,6 @@ final class StreamCheck {
     /** Whether the last result, and so any result that continues its chain, is wrong. */
     private boolean isWrong;
 
-    /** The verdict on a result. */
     enum Verdict {
         /** It continues the previous result's chain. */
         CONTINUES,

@@ -48,13 +48,7 @@ final class Subscription {
 
     private boolean isWaiting;
 
-    /**
-     * Creates a subscription.
-     *
-     * @param next the first sequence to send
-     * @param previousChain the subscriber's chain digest at {@code next - 1}, or null
-     * @param stallNanos how long results may wait for credit before the subscription ends
-     */
+    /** Starts at sequence {@code next}, and ends if results wait for credit for {@code stallNanos}. */
     Subscription(
             long id,
             StreamSink sink,
@@ -200,7 +194,6 @@ final class Subscription {
         private long scannedBytes;
     }
 
-    /** Ends the subscription, with the reason for the subscriber. */
     void end(StreamEndReason reason, ResultStore store, String detail) {
         sink.onEnded(StreamEnded.newBuilder()
                 .setSubscriptionId(id)

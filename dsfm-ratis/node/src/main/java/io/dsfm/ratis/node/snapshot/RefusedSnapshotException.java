@@ -12,7 +12,6 @@ public final class RefusedSnapshotException extends IOException {
 
     private static final long serialVersionUID = 1;
 
-    /** Wraps what the build of a version threw. */
     public RefusedSnapshotException(int version, Throwable cause) {
         super(
                 "the snapshot is intact, but this build of version " + version + " cannot load it: "

@@ -35,7 +35,6 @@ public final class SnapshotFile {
     /** Whose state a snapshot holds. Reading checks the group and application, and passes the version to the reader. */
     public record Identity(String group, String application, int specificationVersion) {
 
-        /** Returns the identity of a data directory's snapshots. */
         public static Identity of(DataIdentity data) {
             return new Identity(data.group(), data.application(), data.specificationVersion());
         }
@@ -131,7 +130,6 @@ public final class SnapshotFile {
         }
     }
 
-    /** Returns the application version in the file's header. */
     public static int versionOf(Path file) throws IOException {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             in.readLong();
@@ -173,7 +171,6 @@ public final class SnapshotFile {
         content.readFrom(found.specificationVersion(), in);
     }
 
-    /** Limits a stream to a number of bytes. */
     private static final class Bounded extends FilterInputStream {
         private long left;
 

@@ -15,11 +15,7 @@ public final class SnapshotProblems {
     private final Map<String, String> reasons = new TreeMap<>();
     private long failures;
 
-    /**
-     * Records a failure.
-     *
-     * @param which names the operation; the same for a retry
-     */
+    /** {@code which} names the operation, and is the same for a retry. */
     public synchronized void onFailed(String which, @Nullable String reason) {
         failures++;
         reasons.put(which, String.valueOf(reason));
@@ -30,7 +26,6 @@ public final class SnapshotProblems {
         reasons.remove(which);
     }
 
-    /** Returns the number of failures since the node started. */
     public synchronized long failures() {
         return failures;
     }

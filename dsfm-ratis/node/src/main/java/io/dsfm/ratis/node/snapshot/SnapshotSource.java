@@ -11,7 +11,6 @@ import java.io.OutputStream;
  */
 public interface SnapshotSource {
 
-    /** The node that has the snapshot. */
     String node();
 
     /** The snapshot's last entry. */

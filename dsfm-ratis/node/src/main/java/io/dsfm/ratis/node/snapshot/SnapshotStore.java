@@ -276,7 +276,6 @@ public final class SnapshotStore {
         return newest == null ? -1 : newest.name().index();
     }
 
-    /** Returns the last entry in the newest snapshot. */
     public EntryId latestEntry() {
         SnapshotHandle newest = latest;
         return newest == null ? EntryId.NONE : newest.name().entry();
@@ -311,7 +310,6 @@ public final class SnapshotStore {
         return found;
     }
 
-    /** Lists the files of the published snapshots. */
     public List<Path> files() throws IOException {
         return list().stream().map(SnapshotName::file).toList();
     }

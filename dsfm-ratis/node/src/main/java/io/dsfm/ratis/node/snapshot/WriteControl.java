@@ -27,7 +27,6 @@ public final class WriteControl {
         this.isPaced = isPaced;
     }
 
-    /** Returns the bytes written so far. */
     public long bytes() {
         return bytes;
     }

@@ -196,7 +196,6 @@ final class DiskLog {
         }
     }
 
-    /** Deletes all results. */
     void clear() throws IOException {
         buffer.clear();
         List<Segment> all = new ArrayList<>(segments);

@@ -156,7 +156,6 @@ final class MemoryRing {
                 : Arrays.copyOfRange(block, offsets[slot], offsets[slot] + lengths[slot]);
     }
 
-    /** Returns the number of full shared blocks that the ring retains. */
     int fullBlocks() {
         return full.size();
     }

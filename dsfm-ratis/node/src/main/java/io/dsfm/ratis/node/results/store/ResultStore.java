@@ -38,7 +38,6 @@ public final class ResultStore {
     /** The log index of the last record found on disk at startup; 0 for none. */
     private long foundIndex;
 
-    /** The result of {@link #append}. */
     public enum Appended {
         /** The record was the next one. */
         NEXT,

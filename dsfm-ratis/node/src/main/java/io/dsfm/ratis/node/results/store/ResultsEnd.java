@@ -20,7 +20,6 @@ record ResultsEnd(Optional<NewestResult> newest, Rest rest) {
 
     private static final int SCAN_BYTES_MAX = 64 << 20;
 
-    /** What follows the valid prefix. */
     enum Rest {
         NOTHING,
         /** An incomplete record, as left by a crash. */

@@ -52,7 +52,6 @@ final class Segment {
         this.lastSequence = lastSequence;
     }
 
-    /** Creates a new file. */
     static Segment create(Path directory, long firstSequence) throws IOException {
         Path file = directory.resolve(String.format(Locale.ROOT, "%019d.results", firstSequence));
         Segment segment = new Segment(file, firstSequence, firstSequence - 1);
@@ -150,7 +149,6 @@ final class Segment {
         }
     }
 
-    /** Allocates a buffer for {@link #read}. */
     static ByteBuffer newChunk() {
         return ByteBuffer.allocateDirect(CHUNK_BYTES);
     }

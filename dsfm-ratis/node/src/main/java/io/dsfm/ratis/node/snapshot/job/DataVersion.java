@@ -27,14 +27,12 @@ public final class DataVersion {
     private long seenSnapshot = -1;
     private int recordedVersion;
 
-    /** Tracks {@code directory}, which currently records version {@code recordedVersion}. */
     public DataVersion(SnapshotStore store, Path directory, int recordedVersion) {
         this.store = store;
         this.directory = directory;
         this.recordedVersion = recordedVersion;
     }
 
-    /** The recorded version. */
     public synchronized int recordedVersion() {
         return recordedVersion;
     }

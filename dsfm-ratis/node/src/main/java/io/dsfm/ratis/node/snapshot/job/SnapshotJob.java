@@ -94,12 +94,7 @@ final class SnapshotJob {
         }
     }
 
-    /**
-     * Creates a job.
-     *
-     * @param neededIndex an index that the snapshot must include, unless the log ends before it
-     * @param isPausing whether the job is going to pause an instance
-     */
+    /** The snapshot must include {@code neededIndex}, unless the log ends before it. */
     SnapshotJob(Execution execution, SnapshotStore store, WriteControl control, long neededIndex, boolean isPausing) {
         this.execution = execution;
         this.store = store;

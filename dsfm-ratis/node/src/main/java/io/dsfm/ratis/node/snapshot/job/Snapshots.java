@@ -70,7 +70,6 @@ public final class Snapshots {
     /** A need for a snapshot that includes {@code index}. */
     private record Need(long index, CompletableFuture<Taken> taken) {}
 
-    /** A published snapshot. */
     public record Taken(SnapshotName stored, long sequence, long sizeBytes) {}
 
     /** The step in which jobs differ. */
@@ -83,7 +82,6 @@ public final class Snapshots {
      *
      * @param policy when to take snapshots and how many to keep
      * @param purge called with the last index that the log no longer needs
-     * @param problems records failed snapshots
      * @param beforeSeal runs before the final fsync of each file, so that a test can hold a job there
      */
     public Snapshots(
@@ -206,12 +204,10 @@ public final class Snapshots {
         return true;
     }
 
-    /** Whether an instance is paused to write a snapshot. */
     public synchronized boolean isPausing() {
         return job != null && job.isPausing();
     }
 
-    /** Whether no snapshot is needed or in progress. */
     public synchronized boolean isIdle() {
         return job == null && needs.isEmpty();
     }
@@ -226,7 +222,6 @@ public final class Snapshots {
         return store.latestEntry();
     }
 
-    /** The path of this node's snapshot that ends at {@code entry}. */
     public Path fileOf(EntryId entry) {
         return store.directory().snapshot(entry).file();
     }
@@ -248,7 +243,6 @@ public final class Snapshots {
                 && execution.instances().stream().filter(Instance::isTrusted).count() < 2;
     }
 
-    /** Describes the snapshot that is in progress or waiting. */
     public CommandProgress progress() {
         SnapshotJob running = job;
         return running != null

@@ -67,7 +67,6 @@ final class SnapshotFetch implements SnapshotSource {
         onRejected.run();
     }
 
-    /** A chunk's request, and its reply with the time that it took. */
     private record Chunk(byte[] request, CompletableFuture<Reply> reply) {}
 
     private record Reply(byte[] bytes, long tookNanos) {}

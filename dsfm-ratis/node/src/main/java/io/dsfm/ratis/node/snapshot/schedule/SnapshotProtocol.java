@@ -180,7 +180,6 @@ public final class SnapshotProtocol implements AutoCloseable {
         return executedIndices.getOrDefault(node, 0L);
     }
 
-    /** Handles another node's request. */
     public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
         try {
             ByteBuffer in = ByteBuffer.wrap(body);

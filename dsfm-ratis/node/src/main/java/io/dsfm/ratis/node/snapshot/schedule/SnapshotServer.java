@@ -45,7 +45,6 @@ final class SnapshotServer implements AutoCloseable {
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Returns the reply to a request. */
     CompletableFuture<byte[]> read(SnapshotMessages.Read request) {
         return CompletableFuture.supplyAsync(() -> reply(request), executor);
     }

@@ -83,7 +83,6 @@ final class SnapshotTurns {
     /** A poll to send. Unless it is {@link #NONE}, {@code grantIndex} grants a turn for a snapshot of that index. */
     record Poll(String node, long grantIndex) {}
 
-    /** A member's snapshot. */
     record Source(String node, EntryId entry) {}
 
     private static final class Member {
@@ -238,7 +237,6 @@ final class SnapshotTurns {
         member.isAfterPause |= phase == Phase.PAUSED;
     }
 
-    /** Records the reply to a poll. */
     void onReport(String node, Report report) {
         Member member = members.get(node);
         if (member == null) {
@@ -329,12 +327,10 @@ final class SnapshotTurns {
         return nodes(this::isBusy);
     }
 
-    /** Returns the members that are in this phase. */
     Set<String> in(Phase phase) {
         return nodes(member -> member.phase == phase);
     }
 
-    /** Returns the last index that each member has reported as executed. */
     Map<String, Long> executedIndices() {
         Map<String, Long> indices = new HashMap<>();
         members.forEach((node, member) -> indices.put(node, member.report.executedIndex()));
