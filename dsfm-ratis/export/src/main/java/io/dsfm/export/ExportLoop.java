@@ -179,12 +179,12 @@ final class ExportLoop {
             isFenced = false;
             contactMillis = feed.millis();
             become(Role.ACTIVE);
-            LOG.info("this exporter is active: sink={}, sequence={}", sink, sequence());
+            LOG.info("this {} is active: sink={}, sequence={}", sink.holderName(), sink, sequence());
             return;
         }
         if (!isOwn && role != Role.STANDBY) {
             become(Role.STANDBY);
-            LOG.info("this exporter is the standby: sink={}", sink);
+            LOG.info("this {} is the standby: sink={}", sink.holderName(), sink);
         }
         if (!isTakeoverPending) {
             onSinkWorks();
@@ -269,9 +269,10 @@ final class ExportLoop {
         if (failure.kind() == SinkException.Kind.FENCED) {
             isNew = false;
             isFenced = true;
-            LOG.info("another exporter has taken over: sink={}", sink);
+            LOG.info("another {} has taken over: sink={}", sink.holderName(), sink);
             if (isTakeoverPending) {
-                progress.onSinkProblem("this exporter was fenced, but no other has written yet: sink=" + sink);
+                progress.onSinkProblem(
+                        "this " + sink.holderName() + " was fenced, but no other has written yet: sink=" + sink);
             }
             return;
         }

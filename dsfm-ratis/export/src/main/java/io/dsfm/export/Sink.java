@@ -42,6 +42,11 @@ public interface Sink {
         return false;
     }
 
+    /** Returns what log messages call the holder of the lease. */
+    default String holderName() {
+        return "exporter";
+    }
+
     /** Closes all connections, and abandons an open transaction. The next call connects again. */
     void disconnect();
 }

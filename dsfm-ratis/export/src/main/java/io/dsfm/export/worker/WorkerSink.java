@@ -112,6 +112,11 @@ final class WorkerSink implements Sink {
     }
 
     @Override
+    public String holderName() {
+        return "worker";
+    }
+
+    @Override
     public void write(List<StreamResult> results, Checkpoint next) throws SinkException {
         results.forEach(result -> add(Objects.requireNonNull(next.position()).groupId(), result));
         if (results.isEmpty() || System.nanoTime() - savedNanos >= SAVE_NANOS) {
