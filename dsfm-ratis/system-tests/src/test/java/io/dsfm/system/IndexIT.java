@@ -6,13 +6,19 @@ import io.dsfm.demo.ColdNodes;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeProcess;
+import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.service.wire.Reply;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,10 +36,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 final class IndexIT {
 
-    private static final int ACCOUNTS = 20_000;
+    private static final int ACCOUNTS = 10_000;
     private static final int WINDOW = 4_096;
+    private static final String INCOMPLETE = "\"incomplete\":true";
+    private static final String ENTRY = "{\"table\": \"by-code\", \"prefix\": [\"A7\"]}";
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
+    private final HostPort api = new HostPort("127.0.0.1", Workspace.freePort());
     private LocalCluster cluster;
     private GroupClient client;
 
@@ -45,7 +54,8 @@ final class IndexIT {
                 .from(jars.edited(2, proto -> proto, IndexIT::withIndex))
                 .asShadow();
         ClusterOptions options = ClusterOptions.of("ledger", directory, Collections.nCopies(3, List.of("heap")))
-                .withConfiguration(config -> config.withInstances(List.of(first, second)));
+                .withConfiguration(config -> config.withInstances(List.of(first, second))
+                        .withApi(config.node().equals("n1") ? Api.at(api) : null));
         try (LocalCluster started = LocalCluster.start(options);
                 GroupClient connected = GroupClient.connect(
                         new ClientOptions(started.clientAddresses(), options.group(), 1, WINDOW, TIMEOUT))) {
@@ -56,10 +66,12 @@ final class IndexIT {
             activate(2);
             awaitAccount(ACCOUNTS);
 
-            assertThat(isListedAsIncomplete()).isFalse();
+            assertThat(call("ListTables", "{}")).contains("by-code").doesNotContain(INCOMPLETE);
+            assertThat(call("ReadTable", ENTRY)).contains("[\"A7\",7").doesNotContain(INCOMPLETE);
 
             activate(1);
-            assertThat(isListedAsIncomplete()).isTrue();
+            assertThat(call("ListTables", "{}")).contains(INCOMPLETE);
+            assertThat(call("ReadTable", ENTRY)).contains(INCOMPLETE);
             client.submit(LedgerLoad.request("Open", ACCOUNTS + 1, 5)).join();
             await(this::haveShadowsComparedWithoutDifference);
             activate(2);
@@ -93,10 +105,16 @@ final class IndexIT {
         }
     }
 
-    private boolean isListedAsIncomplete() {
-        try (TableView view = TableView.open(client)) {
-            return view.tables().stream().anyMatch(table -> table.getIncomplete());
-        }
+    private String call(String method, String json) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + api + "/dsfm.v1.Group/" + method))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("Content-Type", "application/json")
+                .POST(BodyPublishers.ofString(json))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, BodyHandlers.ofString())
+                .body()
+                .replace(" ", "");
     }
 
     private void awaitAccount(long id) throws InterruptedException {

@@ -47,8 +47,7 @@ final class TableCommandIT {
                 variants: [{variant: heap, jar: '%s', process: {}}]
                 members: [{node: n1, raft-address: '127.0.0.1:%d', client-address: '%s'}]
                 """.formatted(jar, Workspace.freePort(), address));
-        String dump;
-        String timers;
+
         try (Program node = dsfm("node --no-warm-up --config n1.yaml")) {
             try (GroupClient client = GroupClient.connect(ClientOptions.builder(address)
                     .deadline(Duration.ofMinutes(2))
@@ -68,19 +67,22 @@ final class TableCommandIT {
 
                     assertThat(later.sequence()).isEqualTo(view.sequence() + 1);
                     assertThat(view.rows("accounts")).hasSize(ROWS);
+                    assertThat(view.tables().get(0).getSizeBytes()).isGreaterThan(ROWS * 8L);
                 }
             }
-            dump = run("table dump accounts" + online);
-            timers = run("table timers --json" + online);
-            dsfm("backup b" + online).finish();
+            runTogether(
+                    "table dump accounts >rows" + online, "table timers --json >timers" + online, "backup b" + online);
             node.process().destroy();
             node.finish();
         }
 
+        String dump = Files.readString(directory.resolve("rows"));
+        String timers = Files.readString(directory.resolve("timers"));
         assertThat(dump).hasLineCount(ROWS + 1).endsWith("{\"key\": 2101, \"row\": {\"id\": 2101, \"cents\": 7}}\n");
         assertThat(timers).hasLineCount(ROWS).contains("\"id\": 2100", "ledger.TransferRequest\", \"from\": 1");
-        assertThat(run("table dump accounts --from b")).isEqualTo(dump);
-        assertThat(run("table timers --json --from data")).isEqualTo(timers);
+        runTogether("table dump accounts --from b >rows", "table timers --json --from data >timers");
+        assertThat(directory.resolve("rows")).hasContent(dump);
+        assertThat(directory.resolve("timers")).hasContent(timers);
 
         // Only the snapshot and its catalog are left.
         FileTree.delete(directory.resolve("data/jars"));
@@ -89,10 +91,14 @@ final class TableCommandIT {
                 .contains("key,id,cents", "2100,2100,100", "at sequence 4200 lack later inputs in the log (1)");
     }
 
-    /** Returns only the standard output. */
-    private String run(String arguments) throws Exception {
-        dsfm(arguments + " >out").finish();
-        return Files.readString(workspace.directory().resolve("out"));
+    private void runTogether(String... commands) throws Exception {
+        List<Program> programs = new ArrayList<>();
+        for (String command : commands) {
+            programs.add(dsfm(command));
+        }
+        for (Program program : programs) {
+            program.finish();
+        }
     }
 
     private Program dsfm(String arguments) throws IOException {

@@ -106,9 +106,9 @@ final class StoredTables implements AutoCloseable {
     private static long changes(InputBatch batch) {
         long count = 0;
         for (InputReader in = batch.reader(); in.next(); ) {
-            count += in.isSubmit() || in.input() instanceof Input.FireTimers || in.input() instanceof Input.Activate
-                    ? 1
-                    : 0;
+            if (in.isSubmit() || in.input() instanceof Input.FireTimers || in.input() instanceof Input.Activate) {
+                count++;
+            }
         }
         return count;
     }

@@ -106,11 +106,8 @@ final class TableCommand extends DsfmCommand {
         @Override
         void show() throws IOException {
             byte[] start = prefix == null ? ALL : parseKey(table(name), prefix, true);
-            forEach(
-                    table(name),
-                    start,
-                    limit,
-                    (key, row) -> lines.println(json ? object("", key, row) : key + "  " + row));
+            RowPrinter printer = (key, row) -> lines.println(json ? object("", key, row) : key + "  " + row);
+            forEach(table(name), start, limit, printer);
         }
     }
 

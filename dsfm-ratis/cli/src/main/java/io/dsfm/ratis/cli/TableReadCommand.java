@@ -35,7 +35,7 @@ abstract class TableReadCommand extends GroupCommand {
     @Option(
             names = "--from",
             paramLabel = "PATH",
-            description = "Read this backup or data directory instead of a running group. Nothing in it is changed.")
+            description = "Read this backup or data directory, without changing it. Runs the jar that it contains.")
     private @Nullable Path from;
 
     @Option(
@@ -118,20 +118,12 @@ abstract class TableReadCommand extends GroupCommand {
                 new BackupReader(in).jars(scratch.resolve(StoredJar.FOLDER));
             }
         }
-        var identity = history.identity();
-        var data = new DataIdentity(
-                DataIdentity.CURRENT_FORMAT,
-                identity.group(),
-                "",
-                identity.application(),
-                identity.specificationVersion(),
-                "");
-        var variants = new ReplayVariants(
-                data,
-                isBackup ? scratch : history.path(),
-                group.config(),
-                "tables in " + from,
-                StateMachineCatalog.load().providers());
+        var id = history.identity();
+        int version = id.specificationVersion();
+        var data = new DataIdentity(DataIdentity.CURRENT_FORMAT, id.group(), "", id.application(), version, "");
+        Path directory = isBackup ? scratch : history.path();
+        var onClassPath = StateMachineCatalog.load().providers();
+        var variants = new ReplayVariants(data, directory, group.config(), "tables in " + from, onClassPath);
         return variants.all(variants.defaultVariant());
     }
 

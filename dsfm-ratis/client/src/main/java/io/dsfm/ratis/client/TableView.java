@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import io.dsfm.ratis.proto.TableInfo;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
-import io.dsfm.ratis.proto.TableRow;
-import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * All tables of a service, as they were after one committed input. A {@link ResultStream} from {@code sequence() + 1}
@@ -71,34 +71,17 @@ public final class TableView implements AutoCloseable {
 
     /** Returns the rows under a prefix from {@code Keys.encodePrefix}, or the row with a key from {@code Keys.encode}. */
     public Iterable<Row> rows(String table, byte[] prefix) {
-        return () -> new Iterator<>() {
-            private final TableRequest.Builder request =
-                    request().setKeep(true).setTable(table).setPrefix(ByteString.copyFrom(prefix));
-            private Iterator<TableRow> rows = fetch();
-
-            private Iterator<TableRow> fetch() {
-                TablePage page = node.apply(request.build());
-                request.setFrom(page.getNext());
-                return page.getRowsList().iterator();
-            }
-
-            @Override
-            public boolean hasNext() {
-                if (!rows.hasNext() && !request.getFrom().isEmpty()) {
-                    rows = fetch();
-                }
-                return rows.hasNext();
-            }
-
-            @Override
-            public Row next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                TableRow row = rows.next();
-                return new Row(row.getKey().toByteArray(), row.getValue().toByteArray());
-            }
-        };
+        Function<ByteString, TablePage> fetch = from -> node.apply(request()
+                .setKeep(true)
+                .setTable(table)
+                .setPrefix(ByteString.copyFrom(prefix))
+                .setFrom(from)
+                .build());
+        UnaryOperator<TablePage> next = page -> page.getNext().isEmpty() ? null : fetch.apply(page.getNext());
+        return () -> Stream.iterate(fetch.apply(ByteString.EMPTY), Objects::nonNull, next)
+                .flatMap(page -> page.getRowsList().stream())
+                .map(row -> new Row(row.getKey().toByteArray(), row.getValue().toByteArray()))
+                .iterator();
     }
 
     /** Lets the leader free the rows that only this view still needs. */

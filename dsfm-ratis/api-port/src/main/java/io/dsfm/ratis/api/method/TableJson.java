@@ -122,19 +122,13 @@ public final class TableJson implements TableFormat {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         boolean isTuple = keyType.startsWith("(");
         try {
-            write(
-                    tokens(keyType).iterator(),
-                    isTuple ? JsonMessages.tree(text) : new JsonPrimitive(text),
-                    isPrefix,
-                    out);
+            JsonElement value = isTuple ? JsonMessages.tree(text) : new JsonPrimitive(text);
+            write(tokens(keyType).iterator(), value, isPrefix, out);
         } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new IllegalArgumentException(
-                    "invalid " + (isPrefix ? "prefix: " : "key: ") + Refusal.quote(text) + ", accepted: "
-                            + (isTuple
-                                    ? "a JSON array with the " + (isPrefix ? "first " : "") + "parts of "
-                                    : "a value of type ")
-                            + keyType.replace("bytes", "bytes in Base64"),
-                    e);
+            String found = "invalid " + (isPrefix ? "prefix: " : "key: ") + Refusal.quote(text);
+            String array = "a JSON array with the " + (isPrefix ? "first " : "") + "parts of ";
+            String accepted = (isTuple ? array : "a value of type ") + keyType.replace("bytes", "bytes in Base64");
+            throw new IllegalArgumentException(found + ", accepted: " + accepted, e);
         }
         boolean isOpenEnded = isPrefix && (keyType.equals("string") || keyType.equals("bytes"));
         return Arrays.copyOf(out.toByteArray(), out.size() - (isOpenEnded ? Keys.STRING.encode("").length : 0));

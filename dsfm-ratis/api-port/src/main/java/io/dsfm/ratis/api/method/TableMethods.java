@@ -27,6 +27,7 @@ import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.ratis.proto.TableRow;
 import io.dsfm.service.Table;
+import io.dsfm.service.schema.IndexEntry;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonMessages;
 import java.util.List;
@@ -65,7 +66,8 @@ record TableMethods(ApiHost host, Forwarder forwarder) {
                         .setKeyType(table.getKeyType())
                         .setRowType(table.getRowType())
                         .setRows(table.getRows())
-                        .setBytes(table.getSizeBytes());
+                        .setBytes(table.getSizeBytes())
+                        .setIncomplete(table.getIncomplete());
             }
             return ok(response.setView(request.getOpenView() ? page.getView() : 0));
         });
@@ -119,7 +121,7 @@ record TableMethods(ApiHost host, Forwarder forwarder) {
                         .merge(format.key(table.getKeyType(), stored.getKey().toByteArray()), row.getKeyBuilder());
                 if (table.getName().equals(TableFormat.TIMERS)) {
                     row.getRowBuilder().mergeFrom(stored.getValue());
-                } else {
+                } else if (!table.getRowType().equals(IndexEntry.NAME)) { // empty, and not in every version's schema
                     row.getRowBuilder()
                             .setTypeUrl("type.googleapis.com/" + table.getRowType())
                             .setValue(stored.getValue());
@@ -128,7 +130,8 @@ record TableMethods(ApiHost host, Forwarder forwarder) {
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException(e);
         }
-        return response.setNextPageToken(page.getNext());
+        return response.setNextPageToken(page.getNext())
+                .setIncomplete(page.getTables(0).getIncomplete());
     }
 
     private static Position.Builder position(TablePage page) {

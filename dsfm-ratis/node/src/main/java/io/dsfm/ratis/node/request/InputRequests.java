@@ -78,13 +78,8 @@ public final class InputRequests {
                         && first.sessionId() == submit.sessionId()
                         && first.owner().equals(submit.owner());
                 if (!isRepeat && !submit.skip() && !copy.equals(requests.computeIfAbsent(id, absent -> copy))) {
-                    requests.put(
-                            id,
-                            copy.toBuilder()
-                                    .clearInput()
-                                    .clearCaller()
-                                    .setAmbiguous(true)
-                                    .build());
+                    var ambiguous = copy.toBuilder().clearInput().clearCaller().setAmbiguous(true);
+                    requests.put(id, ambiguous.build());
                 }
             }
         }

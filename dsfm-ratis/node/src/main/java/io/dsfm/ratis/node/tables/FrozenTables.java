@@ -60,8 +60,7 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
                     .build();
         }
         boolean isTimers = table.equals(TableFormat.TIMERS);
-        TableFormat.find(tables(), table);
-        TablePage.Builder page = origin.toBuilder().clearSchema();
+        TablePage.Builder page = origin.toBuilder().clearSchema().addTables(TableFormat.find(tables(), table));
         ByteString from = Collections.max(List.of(request.getFrom(), request.getPrefix()), KEY_ORDER);
         long sizeBytes = 0;
         while (true) {

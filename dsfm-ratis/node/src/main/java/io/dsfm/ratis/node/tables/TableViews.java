@@ -172,10 +172,8 @@ public final class TableViews {
                     }
                 });
             } else {
-                tables.complete(new FrozenTables(
-                        origin,
-                        timers,
-                        rows == null ? new SnapshotRows(temporary, replica.machine()::writeSnapshot) : rows));
+                RowSource source = rows == null ? new SnapshotRows(temporary, replica.machine()::writeSnapshot) : rows;
+                tables.complete(new FrozenTables(origin, timers, source));
             }
         }
 
