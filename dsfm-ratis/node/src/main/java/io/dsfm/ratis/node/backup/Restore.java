@@ -94,6 +94,7 @@ public final class Restore {
         } catch (DamagedBackupException e) {
             throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
         }
+        requireNewName(backup.header().origin());
         try (RestoredDirectory directory = RestoredDirectory.begin(config);
                 BackupReplay replay = replay(backup, name)) {
             Replica replica;
@@ -152,6 +153,9 @@ public final class Restore {
                     "that of the backup: '" + origin.application() + "', version " + origin.specificationVersion()
                             + "; a deployed version needs 'deploy: on'"));
         }
+    }
+
+    private void requireNewName(Origin origin) throws ConfigException {
         if (origin.group().equals(config.group())) {
             throw new ConfigException(new Problem(
                     where,
