@@ -981,7 +981,7 @@
                                 </goals>
                                 <configuration>
                                     <groups>slow</groups>
-                                    <!-- Parallel tests would starve these, so dsfm-node runs them separately. -->
+                                    <!-- Many parallel tests would starve these, so dsfm-node runs them with one JVM per core. -->
                                     <excludedGroups>alone</excludedGroups>
                                     <!-- A class with tests of several tiers would overwrite its own report. -->
                                     <reportsDirectory>${project.build.directory}/surefire-reports/slow</reportsDirectory>

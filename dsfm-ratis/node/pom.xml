@@ -193,7 +193,9 @@
                                     <goal>test</goal>
                                 </goals>
                                 <configuration>
-                                    <forkCount>1</forkCount>
+                                    <!-- InterleavingTest mostly waits, and lasts as long as all the others. -->
+                                    <forkCount>2</forkCount>
+                                    <runOrder>reversealphabetical</runOrder>
                                     <groups>alone</groups>
                                     <excludedGroups>none</excludedGroups>
                                     <reportsDirectory>${project.build.directory}/surefire-reports/alone</reportsDirectory>
