@@ -37,7 +37,7 @@ final class LedgerProject implements AutoCloseable {
     static final List<Integer> NODES = List.of(1, 2, 3);
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private static final String NAME = "ledger";
+    
     private static final int CLIENT_PORTS = 8100;
     private static final int API_PORTS = 6100;
     private static final Pattern ADDRESS = Pattern.compile("(127\\.0\\.0\\.1:|localhost:)(\\d10[1-3])\\b");
@@ -45,7 +45,8 @@ final class LedgerProject implements AutoCloseable {
             "DSFM_CACHE", "off",
             "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m");
 
-    private final Workspace workspace;
+    private final String name;
+private final Workspace workspace;
     private final Map<Integer, Integer> ports = new HashMap<>();
     private final Map<Integer, Program> processes = new ConcurrentHashMap<>();
 
@@ -56,12 +57,18 @@ final class LedgerProject implements AutoCloseable {
 
     /** Creates the project with the DSFM in {@code home}, which then also runs the nodes by default. */
     LedgerProject(Path directory, Path home, LedgerJars jars) throws IOException, InterruptedException {
+this(directory, home, "ledger", jars.first());
+}
+
+/** Uses the sample's configuration for the service in {@code jar}, whose application is {@code name}. */
+LedgerProject(Path directory, Path home, String name, Path jar) throws IOException, InterruptedException {
+this.name = name;
         new Workspace(directory)
-                .start(ENVIRONMENT, home.resolve("dsfm").toString(), "new", "--sample", "ledger", NAME)
+                .start(ENVIRONMENT, home.resolve("dsfm").toString(), "new", "--sample", "ledger", name)
                 .finish();
-        workspace = new Workspace(directory.resolve(NAME));
+        workspace = new Workspace(directory.resolve(name));
         Path target = Files.createDirectories(workspace.directory().resolve("target"));
-        Files.copy(jars.first(), target.resolve(NAME + ".jar"));
+        Files.copy(jar, target.resolve(name + ".jar"));
         for (int node : NODES) {
             Path config = workspace.directory().resolve("n" + node + ".yaml");
             Files.writeString(config, withFreePorts(Files.readString(config)));
@@ -79,7 +86,12 @@ final class LedgerProject implements AutoCloseable {
         return workspace;
     }
 
-    /** Replaces the sample's ports in a text with the ports that the nodes use here. */
+    /** Starts a shell command in the project's folder. */
+Program shell(String command) throws IOException {
+return workspace.start(ENVIRONMENT, "bash", "-c", command);
+}
+
+/** Replaces the sample's ports in a text with the ports that the nodes use here. */
     String withFreePorts(String text) {
         return ADDRESS.matcher(text).replaceAll(match -> match.group(1) + port(Integer.parseInt(match.group(2))));
     }
@@ -184,7 +196,7 @@ final class LedgerProject implements AutoCloseable {
 
     /** Returns a node's answer, or false if the request fails. */
     private boolean ask(int node, Function<NodeClient, CompletableFuture<Boolean>> request) {
-        try (NodeClient client = NodeClient.connect(HostPort.parse(clientAddress(node)), NAME, TIMEOUT)) {
+        try (NodeClient client = NodeClient.connect(HostPort.parse(clientAddress(node)), name, TIMEOUT)) {
             return request.apply(client).join();
         } catch (GroupClientException | CompletionException e) {
             System.out.println("n" + node + ": " + e);

@@ -1,0 +1,51 @@
+package io.dsfm.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
+
+/** Packs a version of the ticketing service with its libraries, as a project's build does. */
+final class TicketingJar {
+
+    private static final Path CLASSES = Path.of("target/test-classes");
+
+    private TicketingJar() {}
+
+    static Path write(Class<?> service, Path jar) throws IOException {
+        List<Path> libraries = new ArrayList<>(Workspace.jars(Workspace.LIB, "protobuf-java-.*"));
+        libraries.addAll(Workspace.jars(Workspace.LIB.resolve("api"), "(dsfm-service|protobuf-java-util|gson)-.*"));
+        try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar));
+                Stream<Path> classes = Files.list(CLASSES.resolve("com/example/ticketing"))) {
+            for (Path file : classes.toList()) {
+                out.putNextEntry(new ZipEntry(CLASSES.relativize(file).toString()));
+                Files.copy(file, out);
+            }
+            for (Path library : libraries) {
+                copy(library, out);
+            }
+            out.putNextEntry(new ZipEntry("META-INF/dsfm/services"));
+            out.write(service.getName().getBytes(UTF_8));
+        }
+        return jar;
+    }
+
+    private static void copy(Path library, ZipOutputStream out) throws IOException {
+        try (ZipFile zip = new ZipFile(library.toFile())) {
+            for (ZipEntry entry : Collections.list(zip.entries())) {
+                if (entry.getName().matches("(com|io|META-INF/services)/.*[^/]")) {
+                    out.putNextEntry(new ZipEntry(entry.getName()));
+                    zip.getInputStream(entry).transferTo(out);
+                }
+            }
+        }
+    }
+}
