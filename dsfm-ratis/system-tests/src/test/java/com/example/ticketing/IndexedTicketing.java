@@ -1,7 +1,8 @@
 package com.example.ticketing;
-import com.example.ticketing.TicketingProto.Seat;
-import com.example.ticketing.TicketingProto.CountRequest;
+
 import com.example.ticketing.TicketingProto.Count;
+import com.example.ticketing.TicketingProto.CountRequest;
+import com.example.ticketing.TicketingProto.Seat;
 import io.dsfm.service.Index;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Service;
@@ -21,7 +22,8 @@ public final class IndexedTicketing extends Ticketing {
 
     @Override
     public Count countSeats(CountRequest request) {
-        long count = StreamSupport.stream(bySection.find(request.getSection()).spliterator(), false).count();
+        long count = StreamSupport.stream(bySection.find(request.getSection()).spliterator(), false)
+                .count();
         return Count.newBuilder().setSeats(count).build();
     }
 }

@@ -1,13 +1,14 @@
 package com.example.ticketing;
-import com.example.ticketing.TicketingProto.NewSeat;
-import com.example.ticketing.TicketingProto.Seat;
-import com.example.ticketing.TicketingProto.Order;
-import com.example.ticketing.TicketingProto.ReserveRequest;
-import com.example.ticketing.TicketingProto.Payment;
+
 import com.example.ticketing.TicketingProto.CancelRequest;
-import com.example.ticketing.TicketingProto.CountRequest;
 import com.example.ticketing.TicketingProto.Count;
+import com.example.ticketing.TicketingProto.CountRequest;
+import com.example.ticketing.TicketingProto.NewSeat;
+import com.example.ticketing.TicketingProto.Order;
+import com.example.ticketing.TicketingProto.Payment;
 import com.example.ticketing.TicketingProto.PaymentRequested;
+import com.example.ticketing.TicketingProto.ReserveRequest;
+import com.example.ticketing.TicketingProto.Seat;
 import io.dsfm.service.Code;
 import io.dsfm.service.Context;
 import io.dsfm.service.Keys;
@@ -31,7 +32,11 @@ public class Ticketing {
     public Seat addSeat(NewSeat request) {
         require(request.getCents() > 0, "a seat must have a price");
         require(!seats.contains(request.getId()), "the seat exists");
-        Seat seat = Seat.newBuilder().setId(request.getId()).setSection(request.getSection()).setCents(request.getCents()).build();
+        Seat seat = Seat.newBuilder()
+                .setId(request.getId())
+                .setSection(request.getSection())
+                .setCents(request.getCents())
+                .build();
         seats.put(seat.getId(), seat);
         return seat;
     }
@@ -39,15 +44,25 @@ public class Ticketing {
     public Order reserve(ReserveRequest request, Context context) {
         Seat seat = seats.get(request.getSeat());
         require(seat != null && seat.getOrder() == 0, "the seat is not available");
-        Order order = Order.newBuilder().setId(context.nextId()).setSeat(seat.getId()).setBuyer(context.caller()).build();
+        Order order = Order.newBuilder()
+                .setId(context.nextId())
+                .setSeat(seat.getId())
+                .setBuyer(context.caller())
+                .build();
         orders.put(order.getId(), order);
         seats.put(seat.getId(), seat.toBuilder().setOrder(order.getId()).build());
-        context.emit(PaymentRequested.newBuilder().setOrder(order.getId()).setCents(seat.getCents()).build());
+        context.emit(PaymentRequested.newBuilder()
+                .setOrder(order.getId())
+                .setCents(seat.getCents())
+                .build());
         return order;
     }
 
     public Order confirm(Payment payment) {
-        return move(payment.getOrder(), Order.Status.HELD, payment.getApproved() ? Order.Status.SOLD : Order.Status.DECLINED);
+        return move(
+                payment.getOrder(),
+                Order.Status.HELD,
+                payment.getApproved() ? Order.Status.SOLD : Order.Status.DECLINED);
     }
 
     public Order cancel(CancelRequest request) {
@@ -63,7 +78,9 @@ public class Ticketing {
         require(order != null && order.getStatus() == from, "the order is not " + from);
         orders.put(id, order.toBuilder().setStatus(to).build());
         if (to != Order.Status.SOLD) {
-            seats.put(order.getSeat(), seats.get(order.getSeat()).toBuilder().clearOrder().build());
+            seats.put(
+                    order.getSeat(),
+                    seats.get(order.getSeat()).toBuilder().clearOrder().build());
         }
         return orders.get(id);
     }

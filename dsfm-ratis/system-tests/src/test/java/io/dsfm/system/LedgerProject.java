@@ -37,7 +37,6 @@ final class LedgerProject implements AutoCloseable {
     static final List<Integer> NODES = List.of(1, 2, 3);
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    
     private static final int CLIENT_PORTS = 8100;
     private static final int API_PORTS = 6100;
     private static final Pattern ADDRESS = Pattern.compile("(127\\.0\\.0\\.1:|localhost:)(\\d10[1-3])\\b");
@@ -46,7 +45,7 @@ final class LedgerProject implements AutoCloseable {
             "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:MetaspaceSize=128m");
 
     private final String name;
-private final Workspace workspace;
+    private final Workspace workspace;
     private final Map<Integer, Integer> ports = new HashMap<>();
     private final Map<Integer, Program> processes = new ConcurrentHashMap<>();
 
@@ -57,12 +56,12 @@ private final Workspace workspace;
 
     /** Creates the project with the DSFM in {@code home}, which then also runs the nodes by default. */
     LedgerProject(Path directory, Path home, LedgerJars jars) throws IOException, InterruptedException {
-this(directory, home, "ledger", jars.first());
-}
+        this(directory, home, "ledger", jars.first());
+    }
 
-/** Uses the sample's configuration for the service in {@code jar}, whose application is {@code name}. */
-LedgerProject(Path directory, Path home, String name, Path jar) throws IOException, InterruptedException {
-this.name = name;
+    /** Uses the sample's configuration for the service in {@code jar}, whose application is {@code name}. */
+    LedgerProject(Path directory, Path home, String name, Path jar) throws IOException, InterruptedException {
+        this.name = name;
         new Workspace(directory)
                 .start(ENVIRONMENT, home.resolve("dsfm").toString(), "new", "--sample", "ledger", name)
                 .finish();
@@ -87,11 +86,11 @@ this.name = name;
     }
 
     /** Starts a shell command in the project's folder. */
-Program shell(String command) throws IOException {
-return workspace.start(ENVIRONMENT, "bash", "-c", command);
-}
+    Program shell(String command) throws IOException {
+        return workspace.start(ENVIRONMENT, "bash", "-c", command);
+    }
 
-/** Replaces the sample's ports in a text with the ports that the nodes use here. */
+    /** Replaces the sample's ports in a text with the ports that the nodes use here. */
     String withFreePorts(String text) {
         return ADDRESS.matcher(text).replaceAll(match -> match.group(1) + port(Integer.parseInt(match.group(2))));
     }

@@ -188,7 +188,11 @@ final class ShadedJarsIT {
         assertThat(libraries).hasSize(2);
         assertThat(missing("io\\.dsfm\\.export\\..*", libraries.toArray(Path[]::new)))
                 .isNotEmpty()
-                .allMatch(line -> line.matches(".*-> org\\.(slf4j|apache\\.kafka)\\..*"));
+                .allMatch(
+                        line -> line.matches(".*-> org\\.(slf4j|apache\\.kafka)\\..*")
+                                // A worker runs beside dsfm-service, and handles the application's own messages.
+                                || line.matches(
+                                        " +io\\.dsfm\\.export\\.worker\\..*-> (io\\.dsfm\\.service\\.|com\\.google\\.protobuf\\.(Message|Descriptors)).*"));
     }
 
     /** Returns what the matching classes of the jars need, and neither they nor the shaded client have. */

@@ -27,7 +27,8 @@ final class TicketCallers {
 
     static final ObjectMapper JSON = new ObjectMapper();
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Map<String, String> tokens = new ConcurrentHashMap<>();
     private final AtomicInteger turn = new AtomicInteger();
     private final List<Integer> ports;
@@ -41,7 +42,8 @@ final class TicketCallers {
     }
 
     String publicKey() {
-        return "-----BEGIN PUBLIC KEY-----\n" + Base64.getMimeEncoder().encodeToString(keys.getPublic().getEncoded())
+        return "-----BEGIN PUBLIC KEY-----\n"
+                + Base64.getMimeEncoder().encodeToString(keys.getPublic().getEncoded())
                 + "\n-----END PUBLIC KEY-----\n";
     }
 
@@ -81,7 +83,8 @@ final class TicketCallers {
         long expiry = Instant.now().getEpochSecond() + 3_600;
         try {
             String signed = base64.encodeToString(JSON.writeValueAsBytes(Map.of("alg", "RS256"))) + "."
-                    + base64.encodeToString(JSON.writeValueAsBytes(Map.of("iss", "login", "aud", "tickets", "sub", subject, "exp", expiry)));
+                    + base64.encodeToString(JSON.writeValueAsBytes(
+                            Map.of("iss", "login", "aud", "tickets", "sub", subject, "exp", expiry)));
             Signature signature = Signature.getInstance("SHA256withRSA");
             signature.initSign(keys.getPrivate());
             signature.update(signed.getBytes(UTF_8));

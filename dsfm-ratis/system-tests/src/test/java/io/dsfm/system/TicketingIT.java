@@ -76,12 +76,15 @@ final class TicketingIT {
     void sellsNoSeatTwiceThroughADeployALeaderKillAndARollback() throws Exception {
         Path first = TicketingJar.write(Ticketing.class, directory.resolve("ticketing-1.jar"));
         TicketingJar.write(IndexedTicketing.class, directory.resolve("ticketing-2.jar"));
-        try (LedgerProject created = new LedgerProject(directory, LedgerProject.install(directory.resolve("home")), "ticketing", first)) {
+        try (LedgerProject created =
+                new LedgerProject(directory, LedgerProject.install(directory.resolve("home")), "ticketing", first)) {
             project = created;
             startNodes();
             loadSeats();
             Worker worker = startWorker();
-            List<Future<Void>> buyers = BUYERS.stream().map(buyer -> threads.submit(() -> buy(buyer))).toList();
+            List<Future<Void>> buyers = BUYERS.stream()
+                    .map(buyer -> threads.submit(() -> buy(buyer)))
+                    .toList();
             tasks.addAll(buyers);
             awaitSales();
             cancelAsSupportOnly();
@@ -137,7 +140,8 @@ final class TicketingIT {
     }
 
     private Worker startWorker() {
-        String[] nodes = LedgerProject.NODES.stream().map(project::clientAddress).toArray(String[]::new);
+        String[] nodes =
+                LedgerProject.NODES.stream().map(project::clientAddress).toArray(String[]::new);
         Worker worker = Worker.builder("payments", CODEC, PaymentRequested.class, this::charge)
                 .build(StreamOptions.builder(nodes).build(), directory);
         tasks.add(threads.submit(() -> {
@@ -156,7 +160,12 @@ final class TicketingIT {
         if (order == SLOW_ORDER) {
             salesEnd.await();
         }
-        return CODEC.encode("Confirm", Payment.newBuilder().setOrder(order).setApproved(isApproved(order)).build());
+        return CODEC.encode(
+                "Confirm",
+                Payment.newBuilder()
+                        .setOrder(order)
+                        .setApproved(isApproved(order))
+                        .build());
     }
 
     private static boolean isApproved(long order) {
@@ -169,7 +178,8 @@ final class TicketingIT {
             long seat = 1 + attempts.getAndIncrement() / 4;
             Reply reply = callers.call(buyer, "call-" + call, "Reserve", Map.of("seat", seat));
             if (reply.status() == 200) {
-                assertThat(reservations.put(reply.body().get("id").asLong(), new Reservation(seat, "token:" + buyer))).isNull();
+                assertThat(reservations.put(reply.body().get("id").asLong(), new Reservation(seat, "token:" + buyer)))
+                        .isNull();
             } else {
                 assertThat(reply.body().toString()).contains("the seat is not available");
             }
@@ -179,7 +189,9 @@ final class TicketingIT {
 
     private void cancelAsSupportOnly() throws Exception {
         Map<String, Long> order = Map.of("order", CANCELLED_ORDER);
-        await("the order is paid", () -> dsfm("table get orders " + CANCELLED_ORDER).contains("SOLD"));
+        await(
+                "the order is paid",
+                () -> dsfm("table get orders " + CANCELLED_ORDER).contains("SOLD"));
         assertThat(callers.call("", "cancel", "Cancel", order).status()).isEqualTo(401);
         assertThat(callers.call("ann", "cancel", "Cancel", order).status()).isEqualTo(403);
         assertThat(callers.call("support", "cancel", "Cancel", order).status()).isEqualTo(200);
@@ -215,7 +227,10 @@ final class TicketingIT {
                         bySeats.put(seat, row.get("order").asLong());
                     }
                 } else if (row.get("status").asText().matches("HELD|SOLD")) {
-                    assertThat(byOrders.put(row.get("seat").asLong(), row.get("id").asLong())).as("another order for the seat of %s", row).isNull();
+                    assertThat(byOrders.put(
+                                    row.get("seat").asLong(), row.get("id").asLong()))
+                            .as("another order for the seat of %s", row)
+                            .isNull();
                 }
             }
         }
@@ -234,7 +249,10 @@ final class TicketingIT {
                 long id = order.get("id").asLong();
                 String status = id == CANCELLED_ORDER ? "CANCELLED" : isApproved(id) ? "SOLD" : "DECLINED";
                 assertThat(order.get("status").asText()).as("order %d", id).isEqualTo(status);
-                stored.put(id, new Reservation(order.get("seat").asLong(), order.get("buyer").asText()));
+                stored.put(
+                        id,
+                        new Reservation(
+                                order.get("seat").asLong(), order.get("buyer").asText()));
                 if (status.equals("SOLD")) {
                     sold.add(order.get("seat").asLong());
                 }
@@ -247,7 +265,9 @@ final class TicketingIT {
     }
 
     private MappingIterator<JsonNode> read(String name) throws IOException {
-        return TicketCallers.JSON.readerFor(JsonNode.class).readValues(file(name).toFile());
+        return TicketCallers.JSON
+                .readerFor(JsonNode.class)
+                .readValues(file(name).toFile());
     }
 
     private void awaitSales() throws Exception {

@@ -81,6 +81,11 @@ final class OutdatedConfigTest {
         assertThat(succeed("transfer n1")).isEqualTo("n1 is now the leader, replacing n2");
         assertThat(succeed("transfer n2")).isEqualTo("n2 is now the leader, replacing n1");
         assertThat(succeed("activate 2 --dry-run --despite-differences")).contains("can run version 2");
+        assertThat(succeed("deploy --abandon")).contains("no jar is waiting");
+        for (String read : List.of("list", "get t 1", "scan t", "dump t", "timers")) {
+            assertThat(run("table " + read).err()).contains("the application is not a service");
+            covered.add(read.replaceFirst(" .*", ""));
+        }
         assertThat(succeed("member remove n3")).isEqualTo("n3 is no longer a member");
         assertThat(succeed("member remove n3"))
                 .isEqualTo("nothing to do: n3 is not a member; the members are [n1, n2]");
@@ -164,6 +169,7 @@ final class OutdatedConfigTest {
                 variants: [plain, {variant: next, role: shadow, process: none}]
                 timeouts: {election-min: 2s, election-max: 3s}
                 listen: {tunnels: off}
+                deploy: on
                 members: [%s]
                 """.formatted(node, String.join(", ", members)));
     }
