@@ -29,7 +29,7 @@ sealed interface Step {
      * @param kind the mutation that the kit applied
      */
     record Input(When when, long clientId, byte[] bytes, Mutation kind, String caller) implements Logged {
-        Input(When when, long clientId, byte[] bytes, Mutation kind) {
+        public Input(When when, long clientId, byte[] bytes, Mutation kind) {
             this(when, clientId, bytes, kind, "");
         }
     }
@@ -38,7 +38,11 @@ sealed interface Step {
     record Timers(When when, int limit) implements Logged {}
 
     /** A query, sent to every instance. */
-    record Query(byte[] bytes, String caller) implements Step {}
+    record Query(byte[] bytes, String caller) implements Step {
+        public Query(byte[] bytes) {
+            this(bytes, "");
+        }
+    }
 
     /**
      * Takes a snapshot of every variant, and restores it into every variant.

@@ -260,6 +260,12 @@ public final class NodeTls {
         channel.pipeline().addLast(handlers("the HTTP port", "use https://", refusal, limited(handler, handshake)));
     }
 
+    /** Returns the TLS handlers for an API port that accepts no tokens. */
+    public ChannelHandler[] apiHandlers(
+            Channel channel, Duration handshake, Function<ChannelHandlerContext, ByteBuf> refusal) {
+        return apiHandlers(channel, false, handshake, refusal);
+    }
+
     /**
      * Returns the TLS handlers of a connection to the API port, in pipeline order. The port follows the rules of the
      * client port, and negotiates HTTP/2 or HTTP/1.1 by ALPN.
