@@ -3,6 +3,7 @@ package io.dsfm.export;
 import io.dsfm.export.ExportException.Reason;
 import io.dsfm.export.ExportStatus.Role;
 import io.dsfm.ratis.client.StreamOptions;
+import io.dsfm.ratis.stream.Lease;
 import io.dsfm.ratis.stream.StreamResult;
 import java.util.List;
 import java.util.Objects;
@@ -46,6 +47,7 @@ final class ExportLoop {
     private final StreamOptions options;
     private final String id;
     private final long leaseMillis;
+    private final Lease lease;
     private final Subscription subscription;
     private final VersionGate versions;
     private final HistoryCheck history = new HistoryCheck();
@@ -60,8 +62,6 @@ final class ExportLoop {
     private boolean isTakeoverPending;
     /** The last checkpoint that was read or written; null until the sink has answered. */
     private @Nullable Checkpoint checkpoint;
-    /** When the checkpoint last changed, or was first read after an error. */
-    private long changedMillis;
     /** When a node last knew a leader, or sent a result. */
     private long contactMillis;
 
@@ -77,6 +77,7 @@ final class ExportLoop {
         this.options = options;
         this.id = id;
         this.leaseMillis = leaseMillis;
+        this.lease = new Lease(leaseMillis);
         this.subscription =
                 new Subscription(feed, options.from(), leaseMillis / RENEWALS_PER_LEASE, this::otherHistory);
         this.versions = new VersionGate(check);
@@ -160,12 +161,12 @@ final class ExportLoop {
             isTakeoverPending = false;
         }
         if (role == Role.CONNECTING || !read.equals(checkpoint)) {
-            changedMillis = feed.millis();
+            lease.onRenewed(feed.millis());
         }
         onCheckpoint(read);
         GroupView group = observe(); // now with the position
         boolean isOwn = isNew || (!isFenced && read.owner().equals(id));
-        boolean isFree = read.owner().isEmpty() || feed.millis() - changedMillis >= leaseMillis;
+        boolean isFree = lease.isFree(read.owner(), feed.millis());
         // An exporter that could not export must not displace one that can.
         boolean isAble = versions.isKnown()
                 && !history.isSuspicious()
@@ -220,7 +221,7 @@ final class ExportLoop {
             write(List.of(), "");
             become(Role.STANDBY);
             LOG.warn("gave up the lease, because the group is unreachable or has no leader: sink={}", sink);
-        } else if (startMillis - changedMillis >= leaseMillis / RENEWALS_PER_LEASE) {
+        } else if (lease.ageMillis(startMillis) >= leaseMillis / RENEWALS_PER_LEASE) {
             write(List.of(), id);
             backoffMillis = 0;
         }
@@ -244,7 +245,7 @@ final class ExportLoop {
             sink.write(batch, next);
             return next;
         });
-        changedMillis = feed.millis();
+        lease.onRenewed(feed.millis());
         onCheckpoint(next);
     }
 

@@ -1,23 +1,43 @@
 package io.dsfm.ratis.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.http.HttpPage;
+import io.dsfm.ratis.http.HttpPort;
+import io.dsfm.ratis.http.HttpReply;
+import io.dsfm.ratis.http.HttpSite;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
 
 /**
- * The base of a command in another module that follows the result stream until it is stopped. It has the connection
+ * The base of a command that follows the group until it is stopped. It has the connection
  * options of the built-in commands, and logs at INFO. Create no logger before {@code call}, which would fix the level.
  *
  * <p>Threading: the main thread.
  */
 public abstract class SubscriberCommand extends GroupCommand {
+
+    private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            description = "Serve /metrics, /livez and /readyz at this address.")
+    private @Nullable HostPort http;
 
     /** Returns stream options with the addresses, the expected group and the TLS settings. */
     protected final StreamOptions.Builder streamOptions() throws ConfigException {
@@ -46,5 +66,30 @@ public abstract class SubscriberCommand extends GroupCommand {
 
     protected final Map<String, String> environment() {
         return program().environment();
+    }
+
+    /** Opens the port that {@code --http} names, if any. */
+    protected final @Nullable HttpPort listen(Supplier<String> metrics, Supplier<HttpReply> readiness)
+            throws CommandException {
+        if (http == null) {
+            return null;
+        }
+        InetSocketAddress address = new InetSocketAddress(http.host(), http.port());
+        if (address.isUnresolved()) {
+            throw new CommandException(ExitCode.USAGE, "--http: unknown host: found '" + http.host() + "'");
+        }
+        Map<String, HttpPage> pages = Map.of(
+                "/metrics",
+                        accept -> completedFuture(
+                                new HttpReply(200, PROMETHEUS, metrics.get().getBytes(UTF_8))),
+                "/livez", accept -> completedFuture(HttpReply.text(200, "alive")),
+                "/readyz", accept -> completedFuture(readiness.get()));
+        try {
+            HttpPort port = new HttpPort(address, new HttpSite(pages, Map.of(), host -> true, origin -> false), null);
+            LoggerFactory.getLogger(getClass()).info("serves metrics at http://{}/metrics", http);
+            return port;
+        } catch (UncheckedIOException e) {
+            throw new CommandException(ExitCode.FAILED, "--http: " + e.getMessage(), e);
+        }
     }
 }

@@ -8,17 +8,15 @@ import io.dsfm.export.Exporter;
 import io.dsfm.export.Sink;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
+import io.dsfm.ratis.cli.GracefulStop;
 import io.dsfm.ratis.cli.SubscriberCommand;
 import io.dsfm.ratis.client.StreamOptions;
-import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.http.HttpPort;
 import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +25,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -81,12 +78,6 @@ final class ExportCommand extends SubscriberCommand {
     @Option(names = "--base64", description = "Export the events' raw bytes instead of their fields.")
     private boolean isBase64;
 
-    @Option(
-            names = "--http",
-            paramLabel = "HOST:PORT",
-            description = "Serve /metrics, /livez and /readyz at this address.")
-    private @Nullable HostPort http;
-
     /** Collected here, because picocli's message would repeat a misplaced password. */
     @Unmatched
     private List<String> unknown = new ArrayList<>();
@@ -115,8 +106,11 @@ final class ExportCommand extends SubscriberCommand {
         }
         Exporter.Builder builder = Exporter.builder(options, sink);
         Exporter exporter = (isBase64 ? builder : builder.versionCheck(events)).build();
-        HttpPort port = listen(sink, exporter);
-        ExportShutdown shutdown = new ExportShutdown(exporter);
+        HttpPort port = listen(
+                () -> ExportPages.metrics(sink.toString(), exporter.status()),
+                () -> ExportPages.readiness(exporter.status()));
+        GracefulStop shutdown = new GracefulStop(
+                exporter::stop, () -> "sequence=" + exporter.status().sequence());
         try (port;
                 events;
                 shutdown) {
@@ -164,23 +158,6 @@ final class ExportCommand extends SubscriberCommand {
             }
         }
         return builds;
-    }
-
-    private @Nullable HttpPort listen(Sink sink, Exporter exporter) throws CommandException {
-        if (http == null) {
-            return null;
-        }
-        InetSocketAddress address = new InetSocketAddress(http.host(), http.port());
-        if (address.isUnresolved()) {
-            throw new CommandException(ExitCode.USAGE, "--http: unknown host: found '" + http.host() + "'");
-        }
-        try {
-            HttpPort port = new HttpPort(address, ExportPages.site(sink.toString(), exporter::status), null);
-            LoggerFactory.getLogger(Exporter.class).info("serves metrics at http://{}/metrics", http);
-            return port;
-        } catch (UncheckedIOException e) {
-            throw new CommandException(ExitCode.FAILED, "--http: " + e.getMessage(), e);
-        }
     }
 
     private void stopUnlessStarted(Exporter exporter) {
