@@ -41,6 +41,7 @@
         <module>dsfm-ratis/export</module>
         <module>dsfm-ratis/export-kafka</module>
         <module>dsfm-ratis/export-command</module>
+        <module>dsfm-ratis/archive-s3</module>
         <module>dsfm-ratis/shaded</module>
         <module>dsfm-ratis/bench</module>
         <module>dsfm-ratis</module>
@@ -102,6 +103,7 @@
         <!-- Test libraries -->
         <archunit.version>1.5.0</archunit.version>
         <assertj.version>3.27.7</assertj.version>
+        <aws.version>2.61.2</aws.version>
         <exchange-core.version>0.5.3</exchange-core.version>
         <jmh.version>1.37</jmh.version>
         <junit.version>5.14.4</junit.version>
@@ -218,6 +220,11 @@
             <dependency>
                 <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-export-command</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-archive-s3</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

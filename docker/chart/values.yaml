@@ -45,6 +45,18 @@ tls:
 # The issuer's public keys, as a JWKS or PEM, for `config.tokens.keys: /etc/dsfm-latest/token-keys`. Running nodes reload them.
 tokenKeys: ''
 
+archive:
+  # Enables the continuous archive (docs/operating/archive.md): s3://BUCKET/PREFIX, or /archive/NAME with volumeClaim.
+  location: ''
+  # A Secret with the AWS_ environment variables, or a service account that has a role.
+  secret: ''
+  serviceAccount: ''
+  # A claim to mount at /archive. With several replicas, it must be ReadWriteMany.
+  volumeClaim: ''
+  replicas: 2
+  # Additional arguments of `dsfm archive`, such as [--retain, 30d].
+  options: []
+
 javaOptions: -Xmx512m
 # Additional arguments of `dsfm node`.
 nodeOptions: []

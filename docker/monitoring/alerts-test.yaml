@@ -131,3 +131,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="DsfmExportLagging", sink="slow"}', value: 1}
           - {labels: '{alertname="DsfmExportInactive", sink="stopped"}', value: 1}
+
+  - name: archives that lag, stop and have a gap
+    interval: 10s
+    input_series:
+      - {series: 'dsfm_archive_active{job="a", archive="healthy"}', values: '1x60'}
+      - {series: 'dsfm_archive_lag_seconds{job="a", archive="healthy"}', values: '1x20 12 1x40'}
+      - {series: 'dsfm_archive_gaps_total{job="a", archive="healthy"}', values: '0x60'}
+      - {series: 'dsfm_archive_lag_seconds{job="a", archive="slow"}', values: '0+5x60'}
+      - {series: 'dsfm_archive_active{job="a", archive="stopped"}', values: '1x5 stale'}
+      - {series: 'dsfm_archive_gaps_total{job="a", archive="restarted"}', values: '1x60'}
+    promql_expr_test:
+      - expr: 'group by (alertname, archive) (max_over_time(ALERTS{alertstate="firing"}[8m]))'
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="DsfmArchiveLagging", archive="slow"}', value: 1}
+          - {labels: '{alertname="DsfmArchiveInactive", archive="stopped"}', value: 1}
+          - {labels: '{alertname="DsfmArchiveGap", archive="restarted"}', value: 1}

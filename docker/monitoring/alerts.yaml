@@ -134,3 +134,27 @@ groups:
         annotations:
           summary: No exporter is writing to {{ $labels.sink }}
           description: All of its exporters have stopped, or cannot reach the sink or the group. The last lines of an exporter's log say why, and what to do.
+
+      # Archivers need a job name of their own, too.
+      - alert: DsfmArchiveLagging
+        expr: min by (job, archive) (dsfm_archive_lag_seconds) > 10
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The archive {{ $labels.archive }} is behind, so losing the site would lose recent calls
+          description: The store or the group is down, or the first snapshot is still being copied. Check the archiver's log.
+
+      - alert: DsfmArchiveInactive
+        expr: group by (job, archive) (last_over_time(dsfm_archive_active[1d])) unless on (job, archive) dsfm_archive_active == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: No archiver is writing to {{ $labels.archive }}
+          description: Restart an archiver within 30 minutes, after which the nodes stop retaining the log for it.
+
+      - alert: DsfmArchiveGap
+        expr: dsfm_archive_gaps_total > 0 unless dsfm_archive_gaps_total == dsfm_archive_gaps_total offset 1h
+        labels: {severity: warning}
+        annotations:
+          summary: The archive {{ $labels.archive }} has a new gap
+          description: The archiver fell too far behind, and started again from a snapshot. Run `dsfm verify` to list what can be restored.

@@ -75,6 +75,11 @@
             </dependency>
             <dependency>
                 <groupId>io.dsfm</groupId>
+                <artifactId>dsfm-archive-s3</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.dsfm</groupId>
                 <artifactId>dsfm-export-kafka</artifactId>
                 <version>${project.version}</version>
             </dependency>

@@ -27,9 +27,11 @@
         <api.artifacts>dsfm-api-port-unshaded,dsfm-service,failureaccess,grpc-api,grpc-context,grpc-core,grpc-netty,grpc-protobuf,grpc-protobuf-lite,grpc-services,grpc-stub,grpc-util,gson,guava,netty-codec-http2,netty-codec-socks,netty-handler-proxy,nimbus-jose-jwt,perfmark-api,proto-google-common-protos,protobuf-java-util</api.artifacts>
         <!-- Only `dsfm export` loads these. -->
         <export.artifacts>dsfm-export,dsfm-export-command,dsfm-export-kafka,jose4j,kafka-clients,lz4-java,postgresql,snappy-java,zstd-jni</export.artifacts>
+        <!-- Only commands with an archive in S3 load these, and dsfm-archive-s3. -->
+        <s3.groups>software.amazon,org.reactivestreams</s3.groups>
         <!-- Empty, or annotations that nothing reads at run time. -->
         <unused.artifacts>animal-sniffer-annotations,annotations,checker-qual,error_prone_annotations,j2objc-annotations,jsr305,listenablefuture</unused.artifacts>
-        <optional.artifacts>${api.artifacts},${export.artifacts},${unused.artifacts}</optional.artifacts>
+        <optional.artifacts>${api.artifacts},${export.artifacts},dsfm-archive-s3,${unused.artifacts}</optional.artifacts>
     </properties>
 
     <dependencies>
@@ -52,6 +54,10 @@
         <dependency>
             <groupId>io.dsfm</groupId>
             <artifactId>dsfm-export-command</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.dsfm</groupId>
+            <artifactId>dsfm-archive-s3</artifactId>
         </dependency>
         <dependency>
             <groupId>org.assertj</groupId>
@@ -108,6 +114,7 @@
                         </goals>
                         <configuration>
                             <excludeArtifactIds>${lab.artifacts},${optional.artifacts}</excludeArtifactIds>
+                            <excludeGroupIds>${s3.groups}</excludeGroupIds>
                             <outputDirectory>${lib.directory}</outputDirectory>
                         </configuration>
                     </execution>
@@ -120,6 +127,7 @@
                         </goals>
                         <configuration>
                             <excludeArtifactIds>${optional.artifacts}</excludeArtifactIds>
+                            <excludeGroupIds>${s3.groups}</excludeGroupIds>
                             <outputFile>${project.basedir}/../../sample-matching-engine/target/class-path</outputFile>
                         </configuration>
                     </execution>
@@ -154,6 +162,28 @@
                         <configuration>
                             <includeArtifactIds>${export.artifacts}</includeArtifactIds>
                             <outputDirectory>${lib.directory}/export</outputDirectory>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>copy-s3-store</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <includeArtifactIds>dsfm-archive-s3</includeArtifactIds>
+                            <outputDirectory>${lib.directory}/s3</outputDirectory>
+                        </configuration>
+                    </execution>
+                    <execution>
+                        <id>copy-s3-libraries</id>
+                        <phase>prepare-package</phase>
+                        <goals>
+                            <goal>copy-dependencies</goal>
+                        </goals>
+                        <configuration>
+                            <includeGroupIds>${s3.groups}</includeGroupIds>
+                            <outputDirectory>${lib.directory}/s3</outputDirectory>
                         </configuration>
                     </execution>
                     <!-- Written last: the launcher takes this file as proof of a complete build, and compares its age with the sources. -->

@@ -37,7 +37,7 @@
                 <include>dsfm-ratis/client/src/main/proto/**</include>
                 <include>dsfm-ratis/api-port/src/main/proto/**</include>
                 <include>docker/monitoring/**</include>
-                <include>docker/dsfm@.service</include>
+                <include>docker/*.service</include>
                 <include>docker/kubernetes.yaml</include>
                 <include>docker/application.Dockerfile</include>
                 <include>docker/chart/**</include>

@@ -344,6 +344,7 @@ final class ArchitectureTest {
             upgrade: upgrade.shadow upgrade.replica input snapshot.job release instance snapshot log upgrade.version
             upgrade.shadow: instance remote snapshot log upgrade.version
             upgrade.replica: instance snapshot log upgrade.version
+            backup.archive: backup backup.format snapshot upgrade.version
             backup: backup.format join recovery results.store snapshot log upgrade.version
             coordination: snapshot.schedule election membership join recovery release instance results log lifecycle
             snapshot.schedule: snapshot.job membership release instance results snapshot log

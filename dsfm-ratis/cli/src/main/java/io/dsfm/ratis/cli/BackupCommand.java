@@ -3,7 +3,6 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.client.GroupClientException;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.verify.BackupCheck;
 import io.dsfm.ratis.verify.Findings;
@@ -14,9 +13,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,9 +28,6 @@ import picocli.CommandLine.Parameters;
 final class BackupCommand extends GroupCommand {
 
     private static final String STANDARD_OUTPUT = "-";
-
-    /** The timeout for each piece. It is long because the source node may have to catch up first. */
-    private static final Duration PIECE_TIMEOUT = Duration.ofSeconds(30);
 
     @Parameters(paramLabel = "FILE", description = "The file to write, or '-' for standard output.")
     private String file;
@@ -116,19 +110,11 @@ final class BackupCommand extends GroupCommand {
     }
 
     private void receive(BackupSource source, OutputStream out) throws Exception {
-        try (NodeClient client = group.connector().connect(source.node().address(), PIECE_TIMEOUT)) {
+        try (NodeClient client = group.connector().connect(source.node().address(), BackupDownload.PIECE_TIMEOUT)) {
             ByteProgress progress = new ByteProgress(err(), "received", System::nanoTime);
-            ByteRate.Pace pace = rate.new Pace(System::nanoTime);
-            BackupPiece piece =
-                    client.backup(source.throughIndex(), isFromOldest).get();
-            piece.getData().writeTo(out);
-            while (!piece.getLast()) {
-                progress.add(piece.getData().size());
-                pace.awaitAfter(piece.getData().size());
-                piece = client.backup(piece).get();
-                piece.getData().writeTo(out);
-            }
-        } catch (ExecutionException e) {
+            progress.of(new BackupDownload(client, client.backup(source.throughIndex(), isFromOldest), rate))
+                    .transferTo(out);
+        } catch (IOException e) {
             if (e.getCause() instanceof GroupClientException failure) {
                 throw new CommandException(
                         FailureReport.exitCode(failure),

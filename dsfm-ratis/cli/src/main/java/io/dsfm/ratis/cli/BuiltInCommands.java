@@ -28,6 +28,7 @@ final class BuiltInCommands {
         BY_NAME.put("member", MemberCommand.class);
         BY_NAME.put("replay", ReplayCommand.class);
         BY_NAME.put("backup", BackupCommand.class);
+        BY_NAME.put("archive", ArchiveCommand.class);
         BY_NAME.put("restore", RestoreCommand.class);
         BY_NAME.put("recover", RecoverCommand.class);
         BY_NAME.put("force-recovery", ForceRecoveryCommand.class);

@@ -11,6 +11,7 @@ import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.backup.RestoreException;
 import io.dsfm.ratis.replay.ReplayException;
 import java.io.PrintWriter;
+import java.nio.file.FileSystemException;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -120,5 +121,13 @@ final class FailureReport {
             return ExitCode.FAILED;
         }
         return ExitCode.INTERNAL;
+    }
+
+    /** Returns the message, with the exception's name if the message is only a path. */
+    static String describe(Exception failure) {
+        boolean isPath = failure instanceof FileSystemException file
+                && file.getClass() != FileSystemException.class
+                && file.getReason() == null;
+        return isPath || failure.getMessage() == null ? failure.toString() : failure.getMessage();
     }
 }

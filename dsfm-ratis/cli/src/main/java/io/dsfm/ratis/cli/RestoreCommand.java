@@ -1,11 +1,13 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.backup.Restore;
 import io.dsfm.ratis.node.backup.Restore.Restored;
 import io.dsfm.ratis.node.backup.RestorePoint;
+import io.dsfm.ratis.node.backup.archive.Archive;
 import io.dsfm.ratis.preflight.VariantCheck;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -14,22 +16,17 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.HexFormat;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 @Command(
         name = "restore",
         description = {
-            "Creates a node's data directory from a backup, for a new group.",
+            "Creates a node's data directory from a backup or an archive, for a new group.",
             "The new group must have a different name. Restore the same backup, with the same --until, on at least a majority of its nodes before starting any of them.",
             "The backup's log is executed on the first configured variant and checked against the released results."
         })
@@ -38,7 +35,7 @@ final class RestoreCommand extends DsfmCommand {
     private static final String STANDARD_INPUT = "-";
     private static final int BUFFER_BYTES = 1 << 16;
 
-    @Parameters(paramLabel = "FILE", description = "The backup, or '-' for standard input.")
+    @Parameters(paramLabel = "SOURCE", description = "A backup, '-' for standard input, or an archive.")
     private String file;
 
     @Option(
@@ -54,7 +51,7 @@ final class RestoreCommand extends DsfmCommand {
     @Option(
             names = "--until",
             paramLabel = "SEQUENCE|TIME",
-            converter = UntilConverter.class,
+            converter = MomentConverter.class,
             description =
                     "Restore the state after this input, or at a time such as 2026-12-24T18:00:00Z (default: the end of the backup).")
     private RestorePoint until = RestorePoint.END;
@@ -72,13 +69,17 @@ final class RestoreCommand extends DsfmCommand {
         } catch (NoSuchFileException e) {
             throw new CommandException(ExitCode.USAGE, "no such file: " + e.getFile(), e);
         } catch (IOException | InvalidPathException e) {
-            throw CommandException.failed("the restore failed and was rolled back: file=" + file + ", " + e, e);
+            throw CommandException.failed(
+                    "the restore failed and was rolled back: file=" + file + ", " + FailureReport.describe(e), e);
         }
     }
 
-    private InputStream open() throws IOException {
-        InputStream stream =
-                file.equals(STANDARD_INPUT) ? program().input() : Files.newInputStream(PathText.onCommandLine(file));
+    private InputStream open() throws IOException, ConfigException {
+        InputStream stream = file.equals(STANDARD_INPUT)
+                ? program().input()
+                : Archive.isArchive(file)
+                        ? Archive.open(file).backup(until, until)
+                        : Files.newInputStream(PathText.onCommandLine(file));
         ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
         return new BufferedInputStream(progress.of(stream), BUFFER_BYTES);
     }
@@ -91,23 +92,8 @@ final class RestoreCommand extends DsfmCommand {
                 + hex.toHexDigits(restored.digest()));
         if (config.members().size() > 1) {
             print(
-                    "Before starting it, restore the same backup on at least a majority of the nodes. All must report the same digest.");
-        }
-    }
-
-    private static final class UntilConverter implements ITypeConverter<RestorePoint> {
-        @Override
-        public RestorePoint convert(String value) {
-            if (value.matches("[1-9][0-9]{0,17}")) {
-                return new RestorePoint(Long.parseLong(value), Long.MAX_VALUE);
-            }
-            try {
-                Instant time = OffsetDateTime.parse(value).toInstant();
-                return new RestorePoint(Long.MAX_VALUE, ChronoUnit.NANOS.between(Instant.EPOCH, time));
-            } catch (DateTimeException | ArithmeticException e) {
-                throw new TypeConversionException("found '" + value
-                        + "'; accepted: a sequence from 1, or a time with a zone, such as 2026-12-24T18:00:00Z");
-            }
+                    "Before starting it, restore the same backup on at least a majority of the nodes. All must report the same digest, and the group id "
+                            + hex.toHexDigits(restored.identity()) + ".");
         }
     }
 }

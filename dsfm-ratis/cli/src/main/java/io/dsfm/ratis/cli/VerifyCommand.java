@@ -1,14 +1,20 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.config.PathText;
+import io.dsfm.ratis.jar.Variants;
+import io.dsfm.ratis.node.backup.archive.Archive;
+import io.dsfm.ratis.verify.ArchiveCheck;
 import io.dsfm.ratis.verify.DirectoryCheck;
 import io.dsfm.ratis.verify.FileCheck;
 import io.dsfm.ratis.verify.Finding;
 import io.dsfm.ratis.verify.Findings;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -22,8 +28,14 @@ final class VerifyCommand extends DsfmCommand {
 
     @Parameters(
             paramLabel = "PATH",
-            description = "A data directory, a copy of one, or a single file such as a backup.")
-    private Path path;
+            description = "A data directory, a copy of one, an archive, or a single file such as a backup.")
+    private String path;
+
+    @Option(
+            names = "--replay",
+            description =
+                    "Also execute an archive's log, and compare it with the recorded digests. Exits with 5 if they differ.")
+    private boolean isReplayed;
 
     @Override
     public Integer call() throws Exception {
@@ -42,11 +54,22 @@ final class VerifyCommand extends DsfmCommand {
 
     private Findings check() throws Exception {
         try {
-            return Files.isDirectory(path) ? DirectoryCheck.of(path) : FileCheck.of(path);
+            if (Archive.isArchive(path)) {
+                ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
+                return new ArchiveCheck(Archive.open(path), progress::add).run(isReplayed ? Variants.all() : null);
+            } else if (isReplayed) {
+                throw usageError("--replay: found '" + path
+                        + "'; accepted: an archive. For a data directory, use 'dsfm replay'");
+            }
+            Path local = PathText.onCommandLine(path);
+            return Files.isDirectory(local) ? DirectoryCheck.of(local) : FileCheck.of(local);
         } catch (NoSuchFileException e) {
             throw new CommandException(ExitCode.USAGE, "no such file: " + e.getFile(), e);
+        } catch (InvalidPathException e) {
+            throw usageError(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
-            throw CommandException.failed("the data cannot be read: path=" + path + ", " + e, e);
+            throw CommandException.failed(
+                    "the data cannot be read: path=" + path + ", " + FailureReport.describe(e), e);
         }
     }
 }

@@ -91,6 +91,21 @@ final class ChartTest {
     }
 
     @Test
+    void theArchiversRunApartFromTheNodesWithTheStoresCredentials() throws Exception {
+        List<JsonObject> manifests = render(
+                "--is-upgrade",
+                "archive.location=s3://b/orders,archive.secret=keys,archive.options={--retain,30d},archive.volumeClaim=nfs,archive.serviceAccount=role,tls.secret=certificates");
+
+        assertThat(ofKind("Deployment", manifests).get(0).toString().replace('"', '\''))
+                .contains(
+                        "['dsfm','archive','s3://b/orders',",
+                        "['--retain','30d']",
+                        "'secretRef':{'name':'keys'}",
+                        "/etc/dsfm-tls")
+                .doesNotContain("'app':'orders'");
+    }
+
+    @Test
     void theApiPortHasAServiceThatBalancesOverTheReadyPods() throws Exception {
         List<JsonObject> manifests = render("--is-upgrade", "api.enabled=true,config.api.max-calls=100");
 

@@ -38,6 +38,7 @@ final class LauncherTest {
             "dsfm-ratis/cli",
             "dsfm-ratis/export",
             "dsfm-ratis/export-kafka",
+            "dsfm-ratis/archive-s3",
             "dsfm-ratis/export-command",
             "dsfm-ratis/bench",
             "dsfm-ratis/demo",

@@ -207,7 +207,8 @@ public final class NodeClient implements AutoCloseable {
         return backup(BackupRequest.newBuilder().setBackupId(before.getBackupId()));
     }
 
-    private CompletableFuture<BackupPiece> backup(BackupRequest.Builder request) {
+    /** Internal: sends a backup request as it is. */
+    public CompletableFuture<BackupPiece> backup(BackupRequest.Builder request) {
         return ask(id -> ClientFrame.newBuilder().setBackup(request.setCorrelationId(id)))
                 .thenApply(NodeFrame::getBackupPiece);
     }

@@ -103,6 +103,7 @@ final class NodeBackend implements NodeService {
                 .setSupportsVouchers(true)
                 .setSupportsHistory(true)
                 .setSupportsDeploy(true)
+                .setSupportsArchive(true)
                 .setLeader(leader())
                 .addAllMembers(directory.all())
                 .build();

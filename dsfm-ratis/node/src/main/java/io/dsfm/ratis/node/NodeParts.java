@@ -11,6 +11,7 @@ import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.gateway.Gateway;
+import io.dsfm.ratis.node.backup.ArchiveHolds;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.health.Housekeeping;
@@ -99,6 +100,7 @@ final class NodeParts {
     final ReplicationDelay replicationDelay;
     final RatisReplica log;
     final SnapshotStore store;
+    final ArchiveHolds archives;
     final SnapshotProblems snapshotProblems = new SnapshotProblems();
     final DigestSchedule digests;
     final Execution execution;
@@ -166,6 +168,7 @@ final class NodeParts {
         log = new RatisReplica(config, stored.raft(), surroundings.network(), replicationDelay);
         store = new SnapshotStore(
                 stored.raft(), new SnapshotFile.Identity(config.group(), config.application(), builds.version()));
+        archives = new ArchiveHolds(stored.raft().segments());
         transfers = new SnapshotTransfers(store, snapshotProblems);
 
         // Execution and release
@@ -182,7 +185,10 @@ final class NodeParts {
                 store,
                 execution,
                 dataVersion,
-                index -> log.purge(execution.feed().pins().purgeableThrough(transfers.purgeableThrough(index))),
+                index -> log.purge(execution
+                        .feed()
+                        .pins()
+                        .purgeableThrough(transfers.purgeableThrough(archives.purgeableThrough(index)))),
                 snapshotProblems,
                 () -> {});
         skips = new SkipAgent(execution, stored.raft().path(), stored.skips(), store::latestIndex, recovery::watermark);

@@ -11,6 +11,7 @@ import io.dsfm.ratis.http.HttpPort;
 import io.dsfm.ratis.live.LivePage;
 import io.dsfm.ratis.node.api.ApiPort;
 import io.dsfm.ratis.node.api.ApiPorts;
+import io.dsfm.ratis.node.backup.ArchiveSource;
 import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.monitoring.NodePages;
@@ -58,8 +59,14 @@ final class NodePorts {
         LogCompatibility compatibility = compatibility(parts);
         StatusReader status = statusReader(parts, compatibility);
         openHttp(parts, status);
-        BackupSender sender = new BackupSender(
-                parts.store.directory(), () -> backupOrigin(parts), () -> durableCommitIndex(parts), BACKUP_TIMEOUT);
+        ArchiveSource source = new ArchiveSource(
+                parts.store.directory(),
+                parts.log.reader(),
+                parts.execution.feed()::skips,
+                () -> status.glance().join(),
+                parts.archives);
+        BackupSender sender =
+                new BackupSender(source, () -> backupOrigin(parts), () -> durableCommitIndex(parts), BACKUP_TIMEOUT);
         backups = sender;
         NodeBackend backend = new NodeBackend(parts, status, sender, compatibility);
         HostPort address = config.listening().clientAddress();

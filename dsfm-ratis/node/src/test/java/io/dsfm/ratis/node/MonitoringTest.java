@@ -56,7 +56,7 @@ final class MonitoringTest {
             Map<String, Told> documented = documented();
             // Nodes of this test have neither a certificate nor a snapshot, and no faults, candidates or API port.
             documented.keySet().removeIf(name -> name.startsWith("dsfm_candidate_") || name.startsWith("dsfm_api_"));
-            documented.keySet().removeIf(name -> name.startsWith("dsfm_export_")); // not a node's
+            documented.keySet().removeIf(name -> name.matches("dsfm_(export|archive)_.*")); // not a node's
             documented.remove(NodeMetric.SNAPSHOT_TIME.metricName());
             documented.remove(NodeMetric.CERTIFICATE.metricName());
             documented.remove(NodeMetric.STUCK.metricName());

@@ -23,7 +23,6 @@ import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,13 +43,11 @@ final class BackupReplay implements AutoCloseable {
     private final Replica replica;
     private final FallbackTally fallbacks = new FallbackTally();
 
-    BackupReplay(
-            BackupReader backup, StateMachineProvider provider, List<StateMachineProvider> others, RestorePoint until) {
+    BackupReplay(BackupReader backup, List<StateMachineProvider> builds, RestorePoint until) {
         this.backup = backup;
-        this.provider = provider;
+        this.provider = builds.get(0);
         this.until = until;
-        this.replica = new ProviderVersions(
-                        Stream.concat(Stream.of(provider), others.stream()).toList())
+        this.replica = new ProviderVersions(builds)
                 .replica(backup.header().origin().specificationVersion(), OUTPUT_BYTES_MAX, new KeyFile());
         replica.digests(StateDigests.NONE);
     }

@@ -3,12 +3,16 @@ package io.dsfm.ratis.node.backup;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
-import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -26,11 +30,13 @@ public final class BackupSender implements AutoCloseable {
 
     private static final long CHECK_NANOS = 5_000_000;
 
-    private final RaftDirectory group;
+    private final ArchiveSource source;
     private final Supplier<Origin> origin;
     private final LongSupplier settledIndex;
     private final Duration timeout;
     private final Map<Long, BackupTransfer> transfers = new HashMap<>();
+    private final ExecutorService offers = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(256), Daemons.named("dsfm-archive-offers"));
     private long lastId;
 
     /**
@@ -39,8 +45,8 @@ public final class BackupSender implements AutoCloseable {
      * @param settledIndex the highest index that is both committed and fsynced
      * @param timeout how long a backup waits for the next request, and for the log to reach the requested index
      */
-    public BackupSender(RaftDirectory group, Supplier<Origin> origin, LongSupplier settledIndex, Duration timeout) {
-        this.group = group;
+    public BackupSender(ArchiveSource source, Supplier<Origin> origin, LongSupplier settledIndex, Duration timeout) {
+        this.source = source;
         this.origin = origin;
         this.settledIndex = settledIndex;
         this.timeout = timeout;
@@ -49,6 +55,14 @@ public final class BackupSender implements AutoCloseable {
 
     /** Returns the next chunk of a backup, or starts a new backup. The future fails with {@link IOException}. */
     public synchronized CompletableFuture<BackupPiece> next(BackupRequest request) {
+        if (request.hasArchive() && request.getPartCase() == BackupRequest.PartCase.PART_NOT_SET) {
+            return CompletableFuture.completedFuture(request.getArchive())
+                    .thenApplyAsync(source::offer, offers)
+                    .thenApply(offer -> BackupPiece.newBuilder()
+                            .setOffer(offer)
+                            .setLast(true)
+                            .build());
+        }
         CompletableFuture<BackupPiece> piece = new CompletableFuture<>();
         try {
             transfer(request).ask(piece);
@@ -67,20 +81,25 @@ public final class BackupSender implements AutoCloseable {
             }
             return known;
         }
-        if (transfers.size() == TRANSFERS_MAX) {
+        // Backups must not stall an archive.
+        if (transfers.size() >= (request.hasArchive() ? 4 * TRANSFERS_MAX : TRANSFERS_MAX)) {
             throw new IOException("too many concurrent backups: limit=" + TRANSFERS_MAX);
         }
         long id = ++lastId;
-        BackupTransfer started = new BackupTransfer(
-                id,
-                timeout,
-                out -> StoredBackup.write(
-                        group,
+        BackupTransfer started = new BackupTransfer(id, timeout, out -> {
+            if (request.hasArchive()) {
+                source.write(request, origin.get(), out);
+            } else {
+                long throughIndex = awaitSettled(request.getThroughIndex());
+                StoredBackup.write(
+                        source.group(),
                         request.getFromOldest(),
                         request.getWithJars(),
                         origin.get(),
-                        awaitSettled(request.getThroughIndex()),
-                        out));
+                        throughIndex,
+                        out);
+            }
+        });
         transfers.put(id, started);
         started.start(() -> remove(id));
         return started;
@@ -109,6 +128,7 @@ public final class BackupSender implements AutoCloseable {
     /** Aborts all backups in progress. */
     @Override
     public synchronized void close() {
+        offers.shutdown();
         transfers.values().forEach(BackupTransfer::end);
     }
 }

@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.directory.RestoredDirectory;
 import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
@@ -34,6 +35,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Creates the data directory for one node of a new group from a backup. Restoring the same backup on every node gives
@@ -95,8 +97,10 @@ public final class Restore {
             throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
         }
         requireNewName(backup.header().origin());
+        Path temporary = Files.createTempDirectory("dsfm-jars");
         try (RestoredDirectory directory = RestoredDirectory.begin(config);
-                BackupReplay replay = replay(backup, name)) {
+                BackupReplay replay =
+                        replay(backup, name, config.network().deploy() ? config.dataDirectory() : temporary)) {
             Replica replica;
             try {
                 replica = replay.run();
@@ -110,37 +114,84 @@ public final class Restore {
                                         : ", or restore the intact part of this one with --until "
                                                 + replay.sequence()));
             }
+            if (!config.network().deploy()) {
+                requireCompatible(backup.header().origin().with(replica.version()), configured());
+            }
             long identity = identity(backup.header(), replica);
             write(config, replica, identity);
             directory.finish(replica.version());
-            return new Restored(
-                    backup.header().origin(),
-                    replica.lastIndex(),
-                    replica.sequence(),
-                    replica.timestampNanos(),
-                    replica.resultDigest(),
-                    identity);
+            return describe(backup, replica, identity);
+        } finally {
+            FileTree.delete(temporary);
         }
     }
 
-    /** Stores the backup's jars if the node may run them, and prepares the replay. */
-    private BackupReplay replay(BackupReader backup, Path name)
-            throws IOException, ConfigException, DamagedDataException {
-        Path folder = config.dataDirectory().resolve(StoredJar.FOLDER);
+    /** Replays a whole backup on its own jars, or else on the given builds, and writes nothing. */
+    public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed)
+            throws IOException, RestoreException {
+        BackupReader backup = new BackupReader(stream);
+        Origin origin = backup.header().origin();
+        Path temporary = Files.createTempDirectory("dsfm-jars");
         try {
-            for (String jar : config.network().deploy() ? backup.jars(folder) : Set.<String>of()) {
+            backup.jars(temporary.resolve(StoredJar.FOLDER));
+            List<StateMachineProvider> builds =
+                    new ArrayList<>(StoredJar.providers(temporary, origin.application(), ""));
+            builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
+            installed.stream()
+                    .filter(build -> build.application().equals(origin.application()))
+                    .forEach(builds::add);
+            if (builds.stream().noneMatch(build -> Builds.executes(build, origin.specificationVersion()))) {
+                throw new RestoreException(
+                        RestoreException.Kind.NOT_THERE,
+                        "the replay needs version " + origin.specificationVersion() + " of " + origin.application()
+                                + " in DSFM_CLASSPATH");
+            }
+            try (BackupReplay replay = new BackupReplay(backup, builds, RestorePoint.END)) {
+                return describe(backup, replay.run(), 0);
+            }
+        } finally {
+            FileTree.delete(temporary);
+        }
+    }
+
+    private static Restored describe(BackupReader backup, Replica replica, long identity) {
+        return new Restored(
+                backup.header().origin(),
+                replica.lastIndex(),
+                replica.sequence(),
+                replica.timestampNanos(),
+                replica.resultDigest(),
+                identity);
+    }
+
+    private List<StateMachineProvider> configured() {
+        return Stream.concat(Stream.of(provider), others.stream()).toList();
+    }
+
+    /** Unpacks the backup's jars into a directory, and prepares the replay. */
+    private BackupReplay replay(BackupReader backup, Path name, Path directory)
+            throws IOException, ConfigException, DamagedDataException {
+        Path folder = directory.resolve(StoredJar.FOLDER);
+        try {
+            for (String jar : backup.jars(folder)) {
                 DurableFile.force(folder.resolve(jar));
                 DurableFile.force(folder);
             }
         } catch (DamagedBackupException e) {
             throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
         }
-        List<StateMachineProvider> builds = new ArrayList<>(List.of(provider));
-        builds.addAll(others);
-        builds.addAll(StoredJar.providers(config.dataDirectory(), config.application(), provider.variant()));
+        List<StateMachineProvider> builds = new ArrayList<>(configured());
+        for (StoredJar jar : StoredJar.in(directory)) {
+            // Without deployment, a jar runs only to bridge a version that the configuration lacks.
+            if (!config.network().deploy()
+                    && (jar.isDeployed() || builds.stream().anyMatch(build -> Builds.executes(build, jar.version())))) {
+                Files.delete(jar.file());
+            }
+        }
+        builds.addAll(StoredJar.providers(directory, config.application(), provider.variant()));
         builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
         requireCompatible(backup.header().origin(), builds);
-        return new BackupReplay(backup, builds.get(0), builds, until);
+        return new BackupReplay(backup, builds, until);
     }
 
     private void requireCompatible(Origin origin, List<StateMachineProvider> builds) throws ConfigException {

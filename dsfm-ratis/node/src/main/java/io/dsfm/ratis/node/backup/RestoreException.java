@@ -16,12 +16,12 @@ public final class RestoreException extends Exception {
 
     private final Kind kind;
 
-    RestoreException(Kind kind, String message) {
+    public RestoreException(Kind kind, String message) {
         super(message);
         this.kind = kind;
     }
 
-    RestoreException(Kind kind, String message, Throwable cause) {
+    public RestoreException(Kind kind, String message, Throwable cause) {
         super(message, cause);
         this.kind = kind;
     }

@@ -52,23 +52,9 @@ public final class StoredBackup {
             RaftDirectory group, Extent extent, boolean withJars, Origin origin, long throughIndex, OutputStream out)
             throws IOException, DamagedDataException {
         try (SnapshotAndLog stored = SnapshotAndLog.open(group, extent)) {
-            InputStream snapshot = stored.snapshotFile();
-            long snapshotBytes = snapshot == null ? BackupHeader.NO_SNAPSHOT : stored.snapshotBytes();
-            int version = stored.firstVersion(throughIndex);
             List<StoredJar> jars = StoredJar.in(group.storage().resolve(".."));
-            BackupWriter writer = new BackupWriter(
-                    out,
-                    new BackupHeader(
-                            new SecureRandom().nextLong(),
-                            System.currentTimeMillis(),
-                            version == Versions.ANY ? origin : origin.with(version),
-                            snapshotBytes),
-                    withJars || jars.stream().anyMatch(StoredJar::isDeployed)
-                            ? jars.stream().map(StoredJar::file).toList()
-                            : List.of());
-            if (snapshot != null) {
-                writer.snapshot(snapshot, snapshotBytes);
-            }
+            boolean areIncluded = withJars || jars.stream().anyMatch(StoredJar::isDeployed);
+            BackupWriter writer = begin(stored, areIncluded ? jars : List.of(), origin, throughIndex, out);
             if (stored.covered().index() < throughIndex) {
                 writeLog(stored, SkipFile.read(group.path()), throughIndex, writer);
             }
@@ -76,6 +62,32 @@ public final class StoredBackup {
         } catch (DamagedSegmentException e) {
             throw new DamagedDataException(e.file(), e.found(), "use the data of another node");
         }
+    }
+
+    /** Writes a backup without a log or jars. */
+    static void writeSnapshot(RaftDirectory group, boolean isOldest, Origin origin, long commitIndex, OutputStream out)
+            throws IOException, DamagedDataException {
+        try (SnapshotAndLog stored = SnapshotAndLog.open(group, isOldest ? Extent.FROM_OLDEST : Extent.FROM_NEWEST)) {
+            begin(stored, List.of(), origin, commitIndex, out).end();
+        } catch (DamagedSegmentException e) {
+            throw new IOException(e);
+        }
+    }
+
+    private static BackupWriter begin(
+            SnapshotAndLog stored, List<StoredJar> jars, Origin origin, long throughIndex, OutputStream out)
+            throws IOException, DamagedDataException, DamagedSegmentException {
+        InputStream snapshot = stored.snapshotFile();
+        long bytes = snapshot == null ? BackupHeader.NO_SNAPSHOT : stored.snapshotBytes();
+        int version = stored.firstVersion(throughIndex);
+        Origin first = version == Versions.ANY ? origin : origin.with(version);
+        var header = new BackupHeader(new SecureRandom().nextLong(), System.currentTimeMillis(), first, bytes);
+        BackupWriter writer =
+                new BackupWriter(out, header, jars.stream().map(StoredJar::file).toList());
+        if (snapshot != null) {
+            writer.snapshot(snapshot, bytes);
+        }
+        return writer;
     }
 
     private static void writeLog(SnapshotAndLog stored, Skips skips, long throughIndex, BackupWriter writer)

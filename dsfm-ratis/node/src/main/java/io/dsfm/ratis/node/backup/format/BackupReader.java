@@ -9,7 +9,9 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -140,6 +142,15 @@ public final class BackupReader {
             return null;
         }
         throw damaged("unexpected record");
+    }
+
+    /** Returns all remaining entries. */
+    public List<BackupEntry> entries() throws IOException {
+        List<BackupEntry> all = new ArrayList<>();
+        for (BackupEntry entry = next(); entry != null; entry = next()) {
+            all.add(entry);
+        }
+        return all;
     }
 
     private byte[] content(RecordKind kind) throws IOException {

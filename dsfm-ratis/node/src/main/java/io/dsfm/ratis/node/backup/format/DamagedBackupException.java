@@ -7,7 +7,7 @@ public final class DamagedBackupException extends IOException {
 
     private static final long serialVersionUID = 1;
 
-    DamagedBackupException(String found) {
+    public DamagedBackupException(String found) {
         super(found);
     }
 }

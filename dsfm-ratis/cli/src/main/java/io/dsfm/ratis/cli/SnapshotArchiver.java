@@ -1,0 +1,160 @@
+package io.dsfm.ratis.cli;
+
+import io.dsfm.ratis.cli.ArchiveFeed.Source;
+import io.dsfm.ratis.client.NodeClient;
+import io.dsfm.ratis.node.backup.archive.Archive;
+import io.dsfm.ratis.node.backup.archive.ArchiveHead;
+import io.dsfm.ratis.node.backup.archive.ArchivedSnapshot;
+import io.dsfm.ratis.node.backup.format.BackupReader;
+import io.dsfm.ratis.proto.BackupRequest;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds snapshots to an archive, and deletes the history that has expired.
+ *
+ * <p>Threading: its own thread, so that a large snapshot does not hold up the log. Any thread may call the getters.
+ */
+final class SnapshotArchiver {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotArchiver.class);
+    private static final long LOG_BYTES_MIN = 256 << 20;
+    /** A snapshot is due once the log after the last one is this many times as large. */
+    private static final int LOG_PER_SNAPSHOT = 4;
+
+    private static final int HEADER_BYTES_MAX = 1 << 20;
+    private static final long LIST_MILLIS = 60_000;
+
+    private final Archive archive;
+    private final LogArchiver log;
+    private final Policy policy;
+    private volatile List<ArchivedSnapshot> snapshots = List.of();
+    private volatile long oldestMillis;
+    private long listedMillis;
+    private long dueBytes = LOG_BYTES_MIN;
+    private long deletedIndex;
+    private boolean isForced;
+
+    /** {@code retain} is null to keep everything. */
+    record Policy(Duration interval, @Nullable Duration retain, ByteRate rate) {}
+
+    SnapshotArchiver(Archive archive, LogArchiver log, Policy policy, boolean isForced) {
+        this.archive = archive;
+        this.log = log;
+        this.policy = policy;
+        this.isForced = isForced;
+    }
+
+    /** Whether the log continues from a snapshot to its end. */
+    boolean isRestorable() {
+        return snapshots.stream().anyMatch(snapshot -> snapshot.index() >= log.head.startIndex());
+    }
+
+    /** The log time of the oldest data in the archive; 0 if it is unknown. */
+    long oldestMillis() {
+        return oldestMillis;
+    }
+
+    /** Ages are measured from the archive's end, so nothing expires while the group is down. */
+    void step(ArchiveFeed feed, boolean mayWrite) throws IOException {
+        ArchiveHead head = log.head;
+        long nowMillis = Math.min(head.throughMillis(), System.currentTimeMillis());
+        if (nowMillis - listedMillis > (isRestorable() && oldestMillis > 0 ? LIST_MILLIS : 0)) {
+            list();
+        }
+        if (!mayWrite || feed.leader().isEmpty()) {
+            return;
+        }
+        Source source = source(feed, head);
+        if (!isRestorable() && !copy(feed, source, true, false) && !copy(feed, source, false, false)) {
+            copy(feed, source, false, true);
+            return;
+        }
+        ArchivedSnapshot newest = snapshots.get(snapshots.size() - 1);
+        boolean isOld = nowMillis - Math.max(oldestMillis, millis(newest)) >= policy.interval.toMillis();
+        if (isForced || (isOld && head.index() > newest.index() && oldestMillis > 0)) {
+            isForced &= !copy(feed, source, false, true);
+        } else if (log.bytes.get() >= dueBytes && source.status().getSnapshotIndex() > newest.index()) {
+            copy(feed, source, false, false);
+        }
+        Duration retain = policy.retain;
+        ArchivedSnapshot oldestNeeded = snapshots.stream()
+                .filter(snapshot -> retain != null
+                        && millis(snapshot) <= nowMillis - retain.toMillis()
+                        && snapshot.index() <= head.index())
+                .reduce((older, newer) -> newer)
+                .orElse(null);
+        if (oldestNeeded != null && oldestNeeded.index() > deletedIndex) {
+            archive.deleteBefore(oldestNeeded);
+            deletedIndex = oldestNeeded.index();
+            LOG.info("deleted the history before {}", oldestNeeded);
+            list();
+        }
+    }
+
+    /** Prefers a follower that has caught up. */
+    private static Source source(ArchiveFeed feed, ArchiveHead head) throws IOException {
+        Source leader = feed.leader().orElseThrow(feed::unavailable);
+        long neededIndex = Math.max(head.startIndex(), leader.readyIndex() - BackupSource.BEHIND_MAX);
+        return feed.sources().stream()
+                .filter(node -> !node.status().getLeaderReady()
+                        && node.status().getReady()
+                        && node.status().getSnapshotTrouble().isEmpty()
+                        && node.readyIndex() >= neededIndex)
+                .findFirst()
+                .orElse(leader);
+    }
+
+    /** Copies the node's oldest, newest or a new snapshot. Returns false if the archived log does not continue from it. */
+    private boolean copy(ArchiveFeed feed, Source source, boolean isOldest, boolean isNew) throws IOException {
+        try (NodeClient client = feed.connect(source)) {
+            if (isNew) {
+                client.onProgress(progress -> true).snapshot().join();
+            }
+            BackupRequest.Builder request = feed.request().setSnapshot(true).setFromOldest(isOldest);
+            InputStream in = new BufferedInputStream(new BackupDownload(client, client.backup(request), policy.rate));
+            in.mark(HEADER_BYTES_MAX);
+            BackupReader backup = new BackupReader(in);
+            ArchivedSnapshot snapshot = ArchivedSnapshot.of(backup);
+            if (snapshot.index() < log.head.startIndex()) {
+                return false;
+            }
+            in.reset();
+            long sizeBytes = Math.max(0, backup.header().snapshotBytes());
+            LOG.info(
+                    "archiving a snapshot of {}: from={}, sizeBytes={}",
+                    snapshot,
+                    source.status().getNode(),
+                    sizeBytes);
+            archive.store().put(snapshot.key(), in);
+            dueBytes = log.bytes.get() + Math.max(LOG_BYTES_MIN, LOG_PER_SNAPSHOT * sizeBytes);
+        }
+        list();
+        return true;
+    }
+
+    private void list() throws IOException {
+        snapshots = archive.snapshots();
+        listedMillis = log.head.throughMillis();
+        oldestMillis = LongStream.concat(
+                        snapshots.stream()
+                                .filter(snapshot -> snapshot.index() > 0)
+                                .mapToLong(SnapshotArchiver::millis),
+                        archive.chunks(0, first -> true).stream()
+                                .mapToLong(chunk -> TimeUnit.NANOSECONDS.toMillis(chunk.timestampNanos())))
+                .min()
+                .orElse(0);
+    }
+
+    private static long millis(ArchivedSnapshot snapshot) {
+        return TimeUnit.NANOSECONDS.toMillis(snapshot.timestampNanos());
+    }
+}

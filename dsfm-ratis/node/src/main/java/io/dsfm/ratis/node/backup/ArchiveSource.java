@@ -1,0 +1,122 @@
+package io.dsfm.ratis.node.backup;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.node.backup.format.BackupEntry;
+import io.dsfm.ratis.node.backup.format.BackupHeader;
+import io.dsfm.ratis.node.backup.format.BackupWriter;
+import io.dsfm.ratis.node.upgrade.version.StoredJar;
+import io.dsfm.ratis.proto.ArchiveOffer;
+import io.dsfm.ratis.proto.ArchivePosition;
+import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.raft.LogReader;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Gives an archiver this node's log, snapshots and jars.
+ *
+ * <p>Threading: any thread that may block.
+ */
+public record ArchiveSource(
+        RaftDirectory group, LogReader log, Supplier<Skips> skips, Supplier<Status> status, ArchiveHolds holds) {
+
+    /** A chunk ends with the entry that reaches this size. */
+    public static final int CHUNK_BYTES = 4 << 20;
+
+    ArchiveOffer offer(ArchivePosition position) {
+        long nowMillis =
+                System.currentTimeMillis(); // first, so that the status covers all that was acknowledged by then
+        Status now = status.get();
+        boolean isForeign = isForeign(position, now);
+        if (!isForeign) {
+            holds.onPosition(position);
+        }
+        return ArchiveOffer.newBuilder()
+                .setStatus(now)
+                .setTimeMillis(nowMillis)
+                .setForeign(isForeign)
+                .setPurgedIndex(Math.max(0, log.startIndex() < 0 ? now.getSnapshotIndex() : log.startIndex() - 1))
+                .addAllJars(jars())
+                .build();
+    }
+
+    /** The id is not enough, because two identical restores share it. Their terms differ (log matching, Raft §5.3). */
+    private boolean isForeign(ArchivePosition position, Status now) {
+        if (!position.getGroupIdentity().isEmpty()
+                && !position.getGroupIdentity().equals(now.getGroupIdentity())) {
+            return true;
+        }
+        long term = log.termAt(position.getIndex());
+        // A leader has every entry that was committed in its own term or earlier.
+        return position.getIndex() > now.getLastLogIndex()
+                ? now.getLeaderReady() && now.getTerm() >= position.getTerm() && position.getTerm() > 0
+                : position.getIndex() <= now.getCommitIndex()
+                        && position.getTerm() > 0
+                        && term != UncommittedTail.NO_TERM
+                        && term != position.getTerm();
+    }
+
+    void write(BackupRequest request, BackupHeader.Origin origin, OutputStream out)
+            throws IOException, DamagedDataException {
+        Status now = status.get();
+        if (isForeign(request.getArchive(), now)) {
+            throw new IOException("this node has another history than the archive");
+        }
+        switch (request.getPartCase()) {
+            case LOG ->
+                writeLog(
+                        request.getArchive().getIndex(),
+                        now,
+                        new BackupWriter(out, new BackupHeader(0, 0, origin, BackupHeader.NO_SNAPSHOT)));
+            case JAR ->
+                Files.copy(
+                        StoredJar.named(dataDirectory(), request.getJar())
+                                .orElseThrow()
+                                .file(),
+                        out);
+            default -> StoredBackup.writeSnapshot(group, request.getFromOldest(), origin, now.getCommitIndex(), out);
+        }
+    }
+
+    /** An archived entry cannot change, so it must be executed as well as committed: until then, an operator may skip an input. */
+    private void writeLog(long afterIndex, Status now, BackupWriter writer) throws IOException {
+        Skips known = skips.get();
+        long throughIndex = known.all().stream()
+                .filter(skip -> !skip.isFinal() && log.termAt(skip.index()) == skip.term())
+                .mapToLong(skip -> skip.index() - 1)
+                .reduce(Math.min(now.getCommitIndex(), now.getAppliedIndex()), Math::min);
+        for (long index = afterIndex + 1, bytes = 0; index <= throughIndex && bytes < CHUNK_BYTES; index++) {
+            InputBatch entry = log.read(index);
+            if (entry != null) {
+                writer.entry(
+                        new BackupEntry(entry.term(), index, known.apply(entry).bytes()));
+                bytes += entry.bytes().length;
+            } else if (log.termAt(index) == UncommittedTail.NO_TERM) {
+                throw new IOException("the entry was compacted: index=" + index);
+            }
+        }
+        writer.end();
+    }
+
+    private Path dataDirectory() {
+        return group.storage().resolve("..");
+    }
+
+    private List<String> jars() {
+        try {
+            return StoredJar.in(dataDirectory()).stream().map(StoredJar::name).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
