@@ -93,3 +93,11 @@ submit() { ./dsfm submit --config "$entry.yaml" --deadline 1m "$@"; }
 open_accounts() { submit Open "{\"id\": 1, \"cents\": $1}" && submit Open '{"id": 2, "cents": 1000}'; }
 add() { submit Transfer "{\"from\": 2, \"to\": 1, \"cents\": $1}"; }
 expect() { ./dsfm query --config "$entry.yaml" --deadline 1m GetAccount '{"id": 1}' | grep -w "$1"; }
+
+# A new timer's id must exceed those of all lost histories.
+last_id=1000000
+expect_higher_id() {
+  local id
+  id=$(submit TransferLater '{"transfer": {"from": 2, "to": 1, "cents": 1}, "seconds": 86400}' | grep -oE '[0-9]{16}') &&
+    ((id > last_id)) && last_id=$id
+}

@@ -145,6 +145,17 @@ public interface StateMachine {
      */
     default void onActiveVersion(int version) {}
 
+    /**
+     * Announces that the group was restored from a backup, or recovered by force. Later inputs may have been lost, and
+     * their ids and sequences may be known outside. Raise every id counter to at least {@code idFloor}.
+     *
+     * <p>Every instance gets this call before the same input: the first one after the loss. The change is part of that
+     * input, so a {@link Revertible} must be able to undo it. A version change before that input causes an extra call.
+     *
+     * @param idFloor the log time in microseconds since the Unix epoch, which is below 2<sup>53</sup> until 2255
+     */
+    default void onHistoryLost(long idFloor) {}
+
     /** Internal: lets a node read the tables of a service. Any other state machine returns no bytes. */
     default byte[] readTables(ByteBuffer request) {
         return new byte[0];

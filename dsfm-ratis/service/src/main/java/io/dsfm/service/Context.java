@@ -43,7 +43,10 @@ public interface Context {
     /** The input's sequence. All inputs of a group, including timers and rejected calls, are numbered 1, 2, 3 and so on. */
     long sequence();
 
-    /** Returns the service's next id: 1, 2, 3 and so on. A call that is undone uses up no ids. */
+    /**
+     * Returns the service's next id: 1, 2, 3 and so on. A call that is undone uses up no ids. Unlike sequences, ids are not
+     * reused after a restore or a forced recovery: they jump to a number of 16 digits.
+     */
     long nextId();
 
     /**

@@ -93,6 +93,7 @@ final class RunbooksIT {
         follow("recovery.md", "Force recovery without a lost node", "n1", "n2");
         follow("recovery.md", "Force recovery without a lost node", "n1", "n3");
         type("start n2 n3", "add 1", "expect 105", "! ./dsfm force-recovery --config n2.yaml --accept-loss");
+type("expect_higher_id");
     }
 
     private void backUp() throws IOException {
@@ -105,7 +106,7 @@ final class RunbooksIT {
         type("stop n2", "crash n3", "certify again n1 n2 n3", "prepare_restored again 1");
         follow("recovery.md", "Recover from quorum loss", "n1.yaml", "n2.yaml");
         type("! ./dsfm node --config n2.yaml");
-        type("start restored1", "entry=restored1", "expect 107", "stop restored1");
+        type("start restored1", "entry=restored1", "expect 107", "expect_higher_id", "stop restored1");
     }
 
     /** The third node is not restored, and copies the data. */
@@ -113,7 +114,7 @@ final class RunbooksIT {
         type("certify third n1 n2 n3", "prepare_restored third 1 2 3");
         follow("backups.md", "Restore");
         follow("backups.md", "Restore", "restored1", "restored2");
-        type("start restored1 restored2 restored3", "expect 106", "add 1", "ready restored3");
+        type("start restored1 restored2 restored3", "expect 106", "expect_higher_id", "add 1", "ready restored3");
         type("crash restored1 restored2 restored3");
 
         type("certify earlier n1", "prepare_restored earlier 1");

@@ -27,7 +27,7 @@ public final class Shop {
     }
 
     public OrderId place(PlaceRequest request, Context context) {
-        long id = context.sequence();
+        long id = context.nextId();
         OrderId order = OrderId.newBuilder().setId(id).build();
         long timer = context.schedule(Duration.ofMinutes(10), order);
         pending.put(id, Pending.newBuilder().setTimer(timer).build());

@@ -247,8 +247,13 @@ final class MachineSlot {
         }
     }
 
-    void execute(InputContext context, ByteBuffer input, Output output) {
-        try {
+    private void announceEra(ReplicaCursor context) {
+if (context.isEraNew) {
+try { machine.onHistoryLost(context.timestampNanos() / 1_000); } catch (Throwable e) { throw failure("the state machine threw in onHistoryLost: " + at(context), e); }
+}
+}
+
+void execute(ReplicaCursor context, ByteBuffer input, Output output) { announceEra(context); context.isEraNew = false; try {
             machine.execute(context, input, output);
             output.finish();
         } catch (Throwable e) {
@@ -260,7 +265,7 @@ final class MachineSlot {
     }
 
     /** Fires a timer and returns the encoded output. */
-    byte[] onTimer(InputContext context, TimerTable.Timer timer, Output output) {
+    byte[] onTimer(ReplicaCursor context, TimerTable.Timer timer, Output output) { announceEra(context); context.isEraNew = false;
         try {
             machine.onTimer(context, timer.timerId(), output);
             return output.end();
@@ -295,7 +300,8 @@ final class MachineSlot {
      * @throws VersionException if the version is not installed
      */
     void activate(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
-        switchVersion(activate, context, undo);
+        announceEra(context); // a migration may use ids
+switchVersion(activate, context, undo);
         closeDropped();
     }
 

@@ -141,7 +141,7 @@ public final class Replica implements AutoCloseable {
         int announced = 0; // the number of inputs, from the current one on, that need no announcement
         for (InputReader reader = batch.reader(); cursor.sequence() < throughSequence && reader.next(); announced--) {
             PipelinedMachine pipelined = slot.pipelined();
-            if (pipelined != null && announced <= 0 && !inputs.hasSkips()) {
+            if (pipelined != null && announced <= 0 && !inputs.hasSkips() && !cursor.isEraNew) {
                 announced = inputs.announce(pipelined, reader, batch.bytes(), throughSequence);
             }
             if (reader.isSubmit()) {
@@ -303,7 +303,7 @@ public final class Replica implements AutoCloseable {
     void writePreamble(DataOutputStream out) throws IOException {
         SnapshotFormat format = SnapshotFormat.oldestFor(sessions.hasOwners(), keys.isUsed(), keys.limits());
         slot.jars().writeTo(out);
-        format.writeTo(out);
+        format.writeTo(out, cursor.isEraNew);
         cursor.writeTo(out);
         out.writeLong(snapshotDigest());
         settings.writeTo(out);
@@ -327,7 +327,7 @@ public final class Replica implements AutoCloseable {
      */
     public void restoreSnapshot(int writtenBy, InputStream stream) throws IOException {
         DataInputStream in = new DataInputStream(stream);
-        SnapshotFormat format = SnapshotFormat.readFrom(in, slot::jars);
+        SnapshotFormat format = SnapshotFormat.readFrom(in, slot::jars, isNew -> cursor.isEraNew = isNew);
         slot.use(writtenBy);
         long expectedDigest = restore(in, format);
         slot.machine().restoreSnapshot(in);

@@ -28,6 +28,9 @@ final class ReplicaCursor implements InputContext {
 
     /** Whether any input so far had a caller. Not replicated state. */
     boolean hasSeenCaller;
+
+/** Whether an {@linkplain Eras era} has begun since the last input. The digest at a sequence must not change yet. */
+boolean isEraNew;
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
     private boolean isReplay = true;
 
@@ -37,6 +40,7 @@ final class ReplicaCursor implements InputContext {
 
     /** Moves to the next entry. Log time never goes backwards, even if a new leader's clock is behind. */
     void nextEntry(InputBatch batch) {
+isEraNew |= Eras.of(batch.term()) > Eras.of(term);
         index = batch.index();
         term = batch.term();
         timestampNanos = Math.max(timestampNanos, batch.timestampNanos());
@@ -64,7 +68,9 @@ final class ReplicaCursor implements InputContext {
     /** Returns an action that moves the cursor back to where it is now. */
     Runnable rollback() {
         SnapshotHeader marked = new SnapshotHeader(index, term, sequence, timestampNanos, position, chain.last());
-        return () -> {
+        boolean wasEraNew = isEraNew;
+return () -> {
+isEraNew = wasEraNew;
             moveTo(marked);
             chain.revertTo(sequence, marked.chainDigest());
         };

@@ -19,7 +19,10 @@ enum SnapshotFormat {
     /** The keys have a soft limit and a {@linkplain KeyCodec compact encoding}. */
     WITH_COMPACT_KEYS(4);
 
-    private final int number;
+    /** Precedes the format number while {@link ReplicaCursor#isEraNew}. */
+private static final int NEW_ERA = 101;
+
+private final int number;
 
     SnapshotFormat(int number) {
         this.number = number;
@@ -36,19 +39,21 @@ enum SnapshotFormat {
         return number >= WITH_KEYS.number;
     }
 
-    void writeTo(DataOutputStream out) throws IOException {
+    void writeTo(DataOutputStream out, boolean isEraNew) throws IOException { if (isEraNew) { out.writeInt(NEW_ERA); }
         out.writeInt(number);
     }
 
     static SnapshotFormat readFrom(DataInputStream in) throws IOException {
-        return readFrom(in, jars -> {});
+        return readFrom(in, jars -> {}, isEraNew -> {});
     }
 
-    static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars) throws IOException {
+    static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars, Consumer<Boolean> onEra) throws IOException {
         int first = in.readInt();
         boolean hasJars = first == DeployedJars.SNAPSHOT_FORMAT;
         onJars.accept(hasJars ? DeployedJars.readFrom(in) : DeployedJars.NONE);
-        int number = hasJars ? in.readInt() : first;
+        int second = hasJars ? in.readInt() : first;
+onEra.accept(second == NEW_ERA);
+int number = second == NEW_ERA ? in.readInt() : second;
         for (SnapshotFormat format : values()) {
             if (format.number == number) {
                 return format;

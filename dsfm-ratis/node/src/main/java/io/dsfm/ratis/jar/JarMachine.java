@@ -47,8 +47,12 @@ public class JarMachine implements StateMachine, AutoCloseable {
         return any instanceof Transferable own ? own : null;
     }
 
-    @Override
-    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+    /** Whether {@link #onHistoryLost} has an effect on any machine, wrapped or not. */
+public static boolean handlesLostHistory(StateMachine any) {
+return any instanceof JarMachine wrapper ? OlderServices.overrides(wrapper.machine) || OlderServices.includes(wrapper.machine) : OlderServices.overrides(any);
+}
+
+@Override public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         contextLoader.run(() -> machine.execute(context, input, outputs));
     }
 
@@ -93,7 +97,11 @@ public class JarMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-    public boolean hasBackgroundWork() {
+public void onHistoryLost(long idFloor) {
+if (OlderServices.includes(machine)) { contextLoader.run(() -> OlderServices.raiseIds(machine, idFloor)); } else { contextLoader.run(() -> machine.onHistoryLost(idFloor)); }
+}
+
+@Override public boolean hasBackgroundWork() {
         return contextLoader.call(machine::hasBackgroundWork);
     }
 

@@ -38,7 +38,7 @@ final class Dispatcher {
     private final Definition definition;
     final Rows rows;
     private final Access access = new Access();
-    private final SystemTables system;
+    final SystemTables system;
     private final Effects effects;
     private final CallContext context;
     private final Failures failures;

@@ -96,7 +96,11 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     }
 
     @Override
-    public boolean hasBackgroundWork() {
+public void onHistoryLost(long idFloor) {
+dispatcher.system.raiseIds(idFloor);
+}
+
+@Override public boolean hasBackgroundWork() {
         return !dispatcher.indexes.steps().isEmpty();
     }
 

@@ -62,7 +62,14 @@ final class SystemTables {
         return increment(ID_KEY);
     }
 
-    long addTimer(String type, byte[] message) {
+    /** Raises both counters, even if they were never used, in a transaction of its own. */
+void raiseIds(long floor) {
+rows.begin();
+for (byte[] key : new byte[][] {ID_KEY, TIMER_ID_KEY}) { rows.put(ids, key, Keys.LONG.encode(Math.max(last(key), floor))); }
+rows.commit();
+}
+
+long addTimer(String type, byte[] message) {
         TableSlot table = timers.get(type);
         if (table == null) {
             throw new IllegalArgumentException(
@@ -99,10 +106,11 @@ final class SystemTables {
         return null;
     }
 
-    private long increment(byte[] key) {
+    private long last(byte[] key) { byte[] last = rows.get(ids, key); return last == null ? 0 : Keys.LONG.decode(last); }
+
+private long increment(byte[] key) {
         Meter.onWrite(Long.BYTES);
-        byte[] last = rows.get(ids, key);
-        long next = last == null ? 1 : Keys.LONG.decode(last) + 1;
+        long next = last(key) + 1;
         rows.put(ids, key, Keys.LONG.encode(next));
         return next;
     }

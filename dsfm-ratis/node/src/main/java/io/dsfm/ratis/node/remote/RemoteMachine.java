@@ -236,7 +236,11 @@ class RemoteMachine implements PipelinedMachine {
     }
 
     @Override
-    public boolean hasBackgroundWork() {
+public void onHistoryLost(long idFloor) {
+if (process.acceptsHistoryLost) { request.begin(MessageType.HISTORY_LOST).putLong(idFloor); call(timeout); require(MessageType.DONE, 0); }
+}
+
+@Override public boolean hasBackgroundWork() {
         if (!process.offersBackgroundWork) {
             return false;
         }

@@ -195,7 +195,11 @@ final class ThreadedMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-    public boolean hasBackgroundWork() {
+public void onHistoryLost(long idFloor) {
+call(timeout, Executors.callable(() -> machine().onHistoryLost(idFloor)));
+}
+
+@Override public boolean hasBackgroundWork() {
         return call(timeout, () -> machine().hasBackgroundWork());
     }
 

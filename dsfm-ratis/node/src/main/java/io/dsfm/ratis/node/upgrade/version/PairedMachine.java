@@ -162,7 +162,12 @@ final class PairedMachine implements StateMachine {
     }
 
     @Override
-    public boolean hasBackgroundWork() {
+public void onHistoryLost(long idFloor) {
+first.onHistoryLost(idFloor);
+mirror("", null, false, (machine, buffer) -> machine.onHistoryLost(idFloor));
+}
+
+@Override public boolean hasBackgroundWork() {
         return first.hasBackgroundWork();
     }
 

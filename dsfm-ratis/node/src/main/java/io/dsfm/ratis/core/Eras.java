@@ -1,0 +1,25 @@
+package io.dsfm.ratis.core;
+
+/**
+ * Divides Raft's terms into eras. A restore or a forced recovery starts a new era, so the terms in the log tell every
+ * replica where inputs may have been lost.
+ */
+public final class Eras {
+
+    /** Part of the log format. It exceeds the seconds since 1970, at which earlier versions started a restored group. */
+    private static final long TERMS = 10_000_000_000L;
+
+    private Eras() {}
+
+    static long of(long term) {
+        return term / TERMS;
+    }
+
+    /**
+     * Returns a term in the next era. It grows with the time, so that two restores of one backup do not write different
+     * entries with the same term and index.
+     */
+    public static long nextTerm(long term, long epochSeconds) {
+        return (of(term) + 1) * TERMS + epochSeconds;
+    }
+}
