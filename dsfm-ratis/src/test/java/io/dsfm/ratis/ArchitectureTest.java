@@ -340,6 +340,7 @@ final class ArchitectureTest {
             status: monitoring health upgrade upgrade.shadow coordination snapshot.schedule membership join release \
             instance results snapshot log upgrade.version
             monitoring: health upgrade.shadow coordination input election membership release instance results snapshot
+            erasure: snapshot.job release instance results snapshot log
             health: coordination election snapshot.job recovery release instance snapshot log lifecycle
             upgrade: upgrade.shadow upgrade.replica input snapshot.job release instance snapshot log upgrade.version
             upgrade.shadow: instance remote snapshot log upgrade.version

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -37,6 +38,7 @@ final class LedgerJars {
     private final Path serviceLibrary;
     private final String proto;
     private final String java;
+    private String moreLibraries = "";
 
     LedgerJars(Path directory) throws IOException {
         this(directory, "ledger");
@@ -65,6 +67,21 @@ final class LedgerJars {
                 .results()
                 .map(block -> block.group(1))
                 .toList();
+    }
+
+    /** Adds the disk engine to the jars. As a dependency of this module, it would add a variant to every service. */
+    LedgerJars withDiskEngine() throws IOException {
+        Path versions = locationOf(Message.class)
+                .resolve("../../../../../../org/rocksdb/rocksdbjni")
+                .normalize();
+        Path rocks = Stream.of(filesIn(versions))
+                .filter(file -> file.toString().matches(".*-[0-9.]+jar"))
+                .max(Comparator.comparing(
+                        file -> Runtime.Version.parse(file.getParent().getFileName() + ".1")))
+                .orElseThrow();
+        moreLibraries =
+                " " + Path.of("../service-disk/target/classes").toRealPath().toUri() + " " + rocks.toUri();
+        return this;
     }
 
     /** The unchanged sample. */
@@ -142,7 +159,7 @@ final class LedgerJars {
                         serviceLibrary, locationOf(Message.class), locationOf(JsonFormat.class), locationOf(Gson.class))
                 .map(library -> library.toUri().toString())
                 .collect(Collectors.joining(" "));
-        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, libraries);
+        manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, libraries + moreLibraries);
         Path jar = directory.resolve("ledger-" + version + ".jar");
         try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar), manifest);
                 InputStream source = Service.class.getClassLoader().getResourceAsStream(SOURCES)) {

@@ -1,4 +1,5 @@
 package io.dsfm.system;
+import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -69,24 +70,27 @@ final class ServiceRollingUpgradeIT {
                 load.finish();
             }
             book.audit();
-assertIdsJumpAfterARestore(project, current);
+            assertIdsJumpAfterARestore(project, current);
         }
     }
 
     private static void assertIdsJumpAfterARestore(LedgerProject project, Path home) throws Exception {
-String dsfm = "DSFM_HOME='" + home + "' ./dsfm ";
-project.shell(dsfm + "backup b --deadline 2m --config n1.yaml").finish();
-project.close();
-project.shell("rm -r data; sed -i 's/^group:.*/group: restored/' n?.yaml").finish();
-for (int node : List.of(1, 2)) {
-project.shell(dsfm + "restore b --config n" + node + ".yaml").finish();
-project.start(node, home);
-}
-String later = "TransferLater '{\"transfer\": {\"from\": 1, \"to\": 2, \"cents\": 1}, \"seconds\": 9}'";
-assertThat(project.shell(dsfm + "submit --deadline 2m --config n1.yaml " + later).finish()).containsPattern("timer\\D+\\d{16}");
-}
+        String dsfm = "DSFM_HOME='" + home + "' ./dsfm ";
+        project.shell(dsfm + "backup b --deadline 2m --config n1.yaml").finish();
+        project.close();
+        project.shell("rm -r data; sed -i 's/^group:.*/group: restored/' n?.yaml")
+                .finish();
+        for (int node : List.of(1, 2)) {
+            project.shell(dsfm + "restore b --config n" + node + ".yaml").finish();
+            project.start(node, home);
+        }
+        String later = "TransferLater '{\"transfer\": {\"from\": 1, \"to\": 2, \"cents\": 1}, \"seconds\": 9}'";
+        assertThat(project.shell(dsfm + "submit --deadline 2m --config n1.yaml " + later)
+                        .finish())
+                .containsPattern("timer\\D+\\d{16}");
+    }
 
-private static void lead(LedgerProject project, KeyedLoad load, int node) throws Exception {
+    private static void lead(LedgerProject project, KeyedLoad load, int node) throws Exception {
         project.transferLeadership(node);
         load.awaitProgress();
     }

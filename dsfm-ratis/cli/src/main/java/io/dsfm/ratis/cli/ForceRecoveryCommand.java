@@ -1,10 +1,10 @@
 package io.dsfm.ratis.cli;
-import io.dsfm.ratis.node.backup.LostHistory;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.directory.StoppedDirectory;
+import io.dsfm.ratis.node.backup.LostHistory;
 import io.dsfm.ratis.node.backup.RecoverableData;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import java.io.IOException;
@@ -67,14 +67,15 @@ final class ForceRecoveryCommand extends DsfmCommand {
         }
         print("The log of " + node + " ends at index " + data.last().index() + " (" + RecoverCommand.time(data)
                 + "). Before it crashed, it may have acknowledged later entries that never reached its disk.");
-        print("Results that only a lost node holds will be gone, even if clients received them, and the group will"
-                + " reuse their sequences, but not a service's ids. Wipe the lost node's data before that machine returns.");
+        print(
+                "Results that only a lost node holds will be gone, even if clients received them, and the group will"
+                        + " reuse their sequences, but not a service's ids. Wipe the lost node's data before that machine returns.");
         if (!acceptsLoss) {
             throw CommandException.usage(
                     "nothing was changed: bring the lost node back if you can, or run this again with --accept-loss");
         }
         LostHistory.mark(config, data.last().term());
-CleanShutdownFile.write(directory, Watermark.NONE);
+        CleanShutdownFile.write(directory, Watermark.NONE);
         print(node + " will vote without waiting. Do the same on a majority of the group, then start the nodes.");
     }
 }

@@ -33,6 +33,10 @@ final class StatusJson {
                 addStatus(node, status);
             }
         }
+        ObjectNode oldest = root.putObject("oldestData");
+        DataAge.byKind(answers)
+                .forEach((kind, age) ->
+                        oldest.putObject(kind).put("ageMillis", age.millis()).put("node", age.node()));
         return root;
     }
 

@@ -70,6 +70,15 @@ final class StatusTable {
         nodes.lines().forEach(line -> lines.add(coloured(line, ansi)));
         lines.add("");
         lines.addAll(instances.lines());
+        List<String> ages = new ArrayList<>();
+        DataAge.byKind(answers)
+                .forEach((kind, age) -> ages.add(kind + " "
+                        + (age.millis() == 0
+                                ? "none"
+                                : uptime(Duration.ofMillis(age.millis())) + " on " + age.node())));
+        if (!ages.isEmpty()) {
+            lines.add("oldest data: " + String.join(", ", ages));
+        }
         addProblems(lines, answers, ansi);
         lines.addAll(FaultText.lines(answers, ansi));
         return lines;

@@ -93,7 +93,7 @@ final class RunbooksIT {
         follow("recovery.md", "Force recovery without a lost node", "n1", "n2");
         follow("recovery.md", "Force recovery without a lost node", "n1", "n3");
         type("start n2 n3", "add 1", "expect 105", "! ./dsfm force-recovery --config n2.yaml --accept-loss");
-type("expect_higher_id");
+        type("expect_higher_id");
     }
 
     private void backUp() throws IOException {

@@ -428,11 +428,7 @@ public record NodeConfig(
         }
     }
 
-    /**
-     * The idle strategy of the threads on the request path: the node's event loops and one thread per instance.
-     *
-     * @param idle default {@link Idle#PARK}; {@link Idle#SPIN} needs a core per thread
-     */
+    /** The idle strategy of the event loops and the instances' threads. {@link Idle#SPIN} needs a core per thread. */
     public record Threads(Idle idle) {
 
         /** The defaults. */
@@ -503,11 +499,22 @@ public record NodeConfig(
      *     the threshold grows to four times the size of the last snapshot, up to sixteen times this value
      * @param kept the number of snapshots retained; 1 to 100, default 2
      * @param segmentBytes the size of a log segment file; 64 KiB to 1 GiB, default 8 MiB
+     * @param erasure the age limits of all stored data; null (default) for none
      */
-    public record Snapshots(long everyEntries, long everyBytes, int kept, int segmentBytes) {
+    public record Snapshots(
+            long everyEntries,
+            long everyBytes,
+            int kept,
+            int segmentBytes,
+            @Nullable Erasure erasure) {
 
         /** The defaults. */
         public static final Snapshots DEFAULT = new Snapshots(200_000, 64L << 20, 2, 8 << 20);
+
+        /** Sets no age limits. */
+        public Snapshots(long everyEntries, long everyBytes, int kept, int segmentBytes) {
+            this(everyEntries, everyBytes, kept, segmentBytes, null);
+        }
     }
 
     /**

@@ -162,9 +162,11 @@ public final class NodeConfigReader {
         Threads threads =
                 root.section("threads").read(section -> new Threads(section.choice("idle", Threads.DEFAULT.idle())));
         Limits limits = root.section("limits").read(NodeConfigReader::limits);
-        Snapshots snapshots = root.section("snapshots").read(NodeConfigReader::snapshots);
         SessionLimits sessions = root.section("sessions")
                 .read(section -> sessions(section, Idempotency.read(root.section("idempotency"))));
+        YamlSection ages = root.sectionIfGiven("erasure");
+        Erasure erasure = ages == null ? null : ages.read(section -> Erasure.read(section, sessions));
+        Snapshots snapshots = root.section("snapshots").read(section -> snapshots(section, erasure));
         Stream stream = root.section("stream").read(NodeConfigReader::stream);
         List<Permission> permissions = PermissionReader.read(root);
         Tls tls = tls(root.sectionIfGiven("tls"), PermissionReader.select(permissions, false), paths);
@@ -188,7 +190,9 @@ public final class NodeConfigReader {
                 sessions,
                 stream,
                 tls,
-                instances,
+                erasure == null
+                        ? instances
+                        : instances.stream().map(erasure::applyTo).toList(),
                 threads,
                 network,
                 bootstrap);
@@ -329,13 +333,14 @@ public final class NodeConfigReader {
                 (int) section.size("connection-bytes", 64 << 10, 1 << 30, defaults.connectionBytes()));
     }
 
-    private static Snapshots snapshots(YamlSection section) {
+    private static Snapshots snapshots(YamlSection section, @Nullable Erasure erasure) {
         Snapshots defaults = Snapshots.DEFAULT;
         return new Snapshots(
                 section.count("every-entries", 100, 1_000_000_000, defaults.everyEntries()),
                 section.size("every-bytes", 1 << 20, 1L << 40, defaults.everyBytes()),
                 (int) section.count("kept", 1, 100, defaults.kept()),
-                (int) section.size("segment-bytes", 64 << 10, 1 << 30, defaults.segmentBytes()));
+                (int) section.size("segment-bytes", 64 << 10, 1 << 30, defaults.segmentBytes()),
+                erasure);
     }
 
     private static SessionLimits sessions(YamlSection section, Idempotency idempotency) {

@@ -192,6 +192,12 @@ public final class NodeConfigWriter {
         lines.add("  every-bytes", SizeText.format(snapshots.everyBytes()));
         lines.add("  kept", snapshots.kept());
         lines.add("  segment-bytes", SizeText.format(snapshots.segmentBytes()));
+        if (snapshots.erasure() != null) {
+            lines.section("erasure");
+            lines.add("  max-age", DurationText.format(snapshots.erasure().maxAge()));
+            lines.add("  log", DurationText.format(snapshots.erasure().log()));
+            lines.add("  results", DurationText.format(snapshots.erasure().results()));
+        }
     }
 
     private static void sessions(Lines lines, SessionLimits sessions) {

@@ -103,6 +103,11 @@ public final class ResultCodec {
         return (long) LONGS.get(record, INDEX_AT);
     }
 
+    /** Returns the log time of a record. */
+    public static long timestampNanos(byte[] record) {
+        return (long) LONGS.get(record, TIMESTAMP_AT);
+    }
+
     /** Returns the client id of a valid record. */
     static long clientId(byte[] record) {
         return (long) LONGS.get(record, CLIENT_AT);

@@ -1,11 +1,4 @@
 package io.dsfm.export.system;
-import io.dsfm.ratis.node.backup.RecoverableData;
-import io.dsfm.ratis.node.backup.RestorePoint;
-import io.dsfm.ratis.node.backup.Restore;
-import io.dsfm.ratis.directory.FileTree;
-import io.dsfm.ratis.config.NodeConfig;
-import java.io.ByteArrayOutputStream;
-import java.io.ByteArrayInputStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -22,9 +15,16 @@ import io.dsfm.ratis.client.ResultStream;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.cluster.FreePorts;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.embedded.EmbeddedNode;
+import io.dsfm.ratis.node.backup.RecoverableData;
+import io.dsfm.ratis.node.backup.Restore;
+import io.dsfm.ratis.node.backup.RestorePoint;
 import io.dsfm.service.Services;
 import io.dsfm.service.client.ServiceCodec;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -217,44 +217,58 @@ final class WorkerIT {
     }
 
     @Test
-void continuesWithNewIdsAndKeysAfterEachRestoreOfOneBackup() throws Exception {
-startGroup(1, Map.of());
-client.submit(decide(-1, true)).join(); // the backup has no id counter yet
-ByteArrayOutputStream backup = new ByteArrayOutputStream();
-NodeConfig old = nodes.get(0).config();
-RecoverableData.of(old.dataDirectory()).backUp(backup);
-Queue<String> keys = new ConcurrentLinkedQueue<>();
-var payments = worker((event, key) -> { keys.add(key); return decide(event.getId(), true); });
+    void continuesWithNewIdsAndKeysAfterEachRestoreOfOneBackup() throws Exception {
+        startGroup(1, Map.of());
+        client.submit(decide(-1, true)).join(); // the backup has no id counter yet
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        NodeConfig old = nodes.get(0).config();
+        RecoverableData.of(old.dataDirectory()).backUp(backup);
+        Queue<String> keys = new ConcurrentLinkedQueue<>();
+        var payments = worker((event, key) -> {
+            keys.add(key);
+            return decide(event.getId(), true);
+        });
 
-for (int round = 0; round < 3; round++) {
-if (round > 0) { restore(backup.toByteArray(), directory.resolve("restore" + round)); }
-place(1);
-Worker worker = payments.build(nodes.get(0).streamOptions().from(StreamOptions.OLDEST).build(), directory.resolve("position" + round));
-workers.add(worker);
-runInBackground(worker);
-Await.until("the answer", () -> worker.status().finished() == 1);
-worker.stop();
-}
+        for (int round = 0; round < 3; round++) {
+            if (round > 0) {
+                restore(backup.toByteArray(), directory.resolve("restore" + round));
+            }
+            place(1);
+            Worker worker = payments.build(
+                    nodes.get(0).streamOptions().from(StreamOptions.OLDEST).build(),
+                    directory.resolve("position" + round));
+            workers.add(worker);
+            runInBackground(worker);
+            Await.until("the answer", () -> worker.status().finished() == 1);
+            worker.stop();
+        }
 
-assertThat(keys).hasSize(3).doesNotHaveDuplicates();
-assertThat(List.copyOf(calls)).isSorted().doesNotHaveDuplicates().allMatch(id -> id < 1L << 53);
-}
+        assertThat(keys).hasSize(3).doesNotHaveDuplicates();
+        assertThat(List.copyOf(calls)).isSorted().doesNotHaveDuplicates().allMatch(id -> id < 1L << 53);
+    }
 
-private void restore(byte[] backup, Path data) throws Exception {
-client.close();
-nodes.remove(0).close();
-List<Integer> ports = FreePorts.find(2);
-var shop = Services.variant(Shop.class, "heap");
-var builder = EmbeddedNode.builder().group("restored").node("n0").dataDirectory(data).variants(shop).member("n0", "127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1));
-EmbeddedNode configured = builder.start();
-configured.close();
-FileTree.delete(data);
-new Restore(configured.config(), "test", shop, List.of(), RestorePoint.END).run(new ByteArrayInputStream(backup), data);
-nodes.add(builder.start());
-client = GroupClient.connect(nodes.get(0).clientOptions().deadline(Await.TIMEOUT).build());
-}
+    private void restore(byte[] backup, Path data) throws Exception {
+        client.close();
+        nodes.remove(0).close();
+        List<Integer> ports = FreePorts.find(2);
+        var shop = Services.variant(Shop.class, "heap");
+        var builder = EmbeddedNode.builder()
+                .group("restored")
+                .node("n0")
+                .dataDirectory(data)
+                .variants(shop)
+                .member("n0", "127.0.0.1:" + ports.get(0), "127.0.0.1:" + ports.get(1));
+        EmbeddedNode configured = builder.start();
+        configured.close();
+        FileTree.delete(data);
+        new Restore(configured.config(), "test", shop, List.of(), RestorePoint.END)
+                .run(new ByteArrayInputStream(backup), data);
+        nodes.add(builder.start());
+        client = GroupClient.connect(
+                nodes.get(0).clientOptions().deadline(Await.TIMEOUT).build());
+    }
 
-private void startGroup(int size, Map<String, String> settings) throws Exception {
+    private void startGroup(int size, Map<String, String> settings) throws Exception {
         List<Integer> ports = FreePorts.find(2 * size);
         for (int i = 0; i < size; i++) {
             var node = EmbeddedNode.builder()

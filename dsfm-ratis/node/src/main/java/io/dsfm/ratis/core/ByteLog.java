@@ -1,6 +1,7 @@
 package io.dsfm.ratis.core;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -9,7 +10,7 @@ import java.util.List;
  *
  * <p>Threading: one thread. Another thread may read and release a {@link #view}.
  *
- * <p>Invariants: no byte of a chunk is written twice, and no chunk is freed while a view is open, so a view never changes.
+ * <p>Invariants: no byte of a chunk is overwritten or freed while a view is open, so a view never changes.
  */
 final class ByteLog {
 
@@ -107,6 +108,18 @@ final class ByteLog {
             free(chunks.subList(0, count));
             freed += count;
         }
+    }
+
+    /** Overwrites all bytes below an address, which are never read again. The tail may yet be stored. */
+    void eraseBelow(long address) {
+        freeBelow(address);
+        byte[] last = tail;
+        KeyStorage.Chunk first = chunks.isEmpty() ? null : chunks.get(0);
+        runAfterViews(
+                first == null
+                        ? () -> Arrays.fill(last, 0, offsetOf(address), (byte) 0)
+                        : () -> first.erase(offsetOf(address)));
+        runAfterViews(storage::eraseFreed);
     }
 
     private void free(List<KeyStorage.Chunk> range) {

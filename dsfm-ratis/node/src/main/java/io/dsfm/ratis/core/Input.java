@@ -63,6 +63,9 @@ public sealed interface Input {
      */
     record FireTimers(int limit) implements Input {}
 
+    /** Drops the cached responses that are older than this, even those of a session that is kept alive. */
+    record ExpireReplies(long ageNanos) implements Input {}
+
     record ChangeSettings(Settings settings) implements Input {}
 
     record ChangeKeyLimits(KeyLimits limits) implements Input {}

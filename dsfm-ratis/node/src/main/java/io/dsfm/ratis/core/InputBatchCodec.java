@@ -39,6 +39,7 @@ public final class InputBatchCodec {
     static final byte SKIP_INPUT = 10;
     static final byte CHANGE_COMPACT_KEY_LIMITS = 11;
     static final byte CALLER = 12;
+    static final byte EXPIRE_REPLIES = 13;
     /** A separate kind, so that older nodes stop here instead of ignoring the version change. */
     static final byte ACTIVATE = 40;
 
@@ -93,6 +94,7 @@ public final class InputBatchCodec {
         } else if (input instanceof Input.ChangeSettings) {
             return 25;
         } else if (input instanceof Input.Activate activate && activate.jar() == DeployedJars.CONFIGURED
+                || input instanceof Input.ExpireReplies
                 || input instanceof Input.Skip) {
             return 9;
         }
@@ -144,6 +146,8 @@ public final class InputBatchCodec {
             out.put(ACTIVATE_JAR).putInt(activate.from()).putInt(activate.to()).putLong(activate.jar());
         } else if (input instanceof Input.Activate activate) {
             out.put(ACTIVATE).putInt(activate.from()).putInt(activate.to());
+        } else if (input instanceof Input.ExpireReplies expire) {
+            out.put(EXPIRE_REPLIES).putLong(expire.ageNanos());
         } else if (input instanceof Input.Skip skip) {
             out.put(SKIP_INPUT).putLong(skip.position());
         } else if (input instanceof Input.Running running) {

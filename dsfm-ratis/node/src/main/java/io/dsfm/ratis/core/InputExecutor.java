@@ -122,7 +122,7 @@ final class InputExecutor {
         return Math.max(count, 1);
     }
 
-    /** Whether an input may change sessions, settings or the machine, or fire timers. */
+    /** Whether an input may change sessions, their replies, settings or the machine, or fire timers. */
     private boolean affectsLaterInputs(Input input) {
         return !(input instanceof Input.KeepAlive
                 || input instanceof Input.Checkpoint

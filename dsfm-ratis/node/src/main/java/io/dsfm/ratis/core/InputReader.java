@@ -168,6 +168,7 @@ public final class InputReader {
             case FIRE_TIMERS -> new Input.FireTimers(in.getInt());
             case CHANGE_SETTINGS, CHANGE_KEY_LIMITS, InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readChange(kind);
             case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
+            case InputBatchCodec.EXPIRE_REPLIES -> new Input.ExpireReplies(in.getLong());
             case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong());
             case InputBatchCodec.ACTIVATE_JAR -> new Input.Activate(in.getInt(), in.getInt(), in.getLong());
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());

@@ -17,6 +17,9 @@ public interface KeyStorage {
 
         /** Gives up the chunk, which is not read afterwards. */
         default void free() {}
+
+        /** Overwrites the first bytes in any file. They are not used afterwards. */
+        default void erase(int length) {}
     }
 
     /** Stores an array of {@link #chunkBytes}, which never changes afterwards. */
@@ -31,6 +34,9 @@ public interface KeyStorage {
     default long newSeed() {
         return 0;
     }
+
+    /** Overwrites the freed chunks in any file. */
+    default void eraseFreed() {}
 
     /** Frees all chunks. Idempotent. */
     default void close() {}

@@ -146,12 +146,27 @@ final class KeyTable {
         while (!marks.isEmpty() && !undo.holds(marks.getFirst().step)) {
             marks.removeFirst();
         }
-        long needed = marks.isEmpty() ? oldest.address : marks.getFirst().oldestAddress;
+        long needed = neededAddress();
         log.freeBelow(needed);
         index.freeBelow(needed);
         while (!milestones.isEmpty() && milestones.firstKey() < needed) {
             milestones.pollFirstEntry();
         }
+    }
+
+    private long neededAddress() {
+        return marks.isEmpty() ? oldest.address : marks.getFirst().oldestAddress;
+    }
+
+    /** Overwrites the evicted records that no rollback can need. */
+    void eraseEvicted() {
+        log.eraseBelow(neededAddress());
+    }
+
+    long oldestNanos() {
+        return end.keys == oldest.keys
+                ? Long.MAX_VALUE
+                : atOldest.load(oldest.address).timestampNanos();
     }
 
     private long bytesFrom(Position from) {
@@ -197,7 +212,7 @@ final class KeyTable {
             return KeyUsage.NONE;
         }
         long keys = end.keys - oldest.keys;
-        long ageNanos = keys == 0 ? 0 : nowNanos - atOldest.load(oldest.address).timestampNanos();
+        long ageNanos = keys == 0 ? 0 : nowNanos - oldestNanos();
         return new KeyUsage(true, limits, keys, bytesFrom(oldest), bytesFrom(oldestProtected), ageNanos);
     }
 

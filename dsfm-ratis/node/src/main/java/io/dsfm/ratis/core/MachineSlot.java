@@ -248,12 +248,19 @@ final class MachineSlot {
     }
 
     private void announceEra(ReplicaCursor context) {
-if (context.isEraNew) {
-try { machine.onHistoryLost(context.timestampNanos() / 1_000); } catch (Throwable e) { throw failure("the state machine threw in onHistoryLost: " + at(context), e); }
-}
-}
+        if (context.isEraNew) {
+            try {
+                machine.onHistoryLost(context.timestampNanos() / 1_000);
+            } catch (Throwable e) {
+                throw failure("the state machine threw in onHistoryLost: " + at(context), e);
+            }
+        }
+    }
 
-void execute(ReplicaCursor context, ByteBuffer input, Output output) { announceEra(context); context.isEraNew = false; try {
+    void execute(ReplicaCursor context, ByteBuffer input, Output output) {
+        announceEra(context);
+        context.isEraNew = false;
+        try {
             machine.execute(context, input, output);
             output.finish();
         } catch (Throwable e) {
@@ -265,7 +272,9 @@ void execute(ReplicaCursor context, ByteBuffer input, Output output) { announceE
     }
 
     /** Fires a timer and returns the encoded output. */
-    byte[] onTimer(ReplicaCursor context, TimerTable.Timer timer, Output output) { announceEra(context); context.isEraNew = false;
+    byte[] onTimer(ReplicaCursor context, TimerTable.Timer timer, Output output) {
+        announceEra(context);
+        context.isEraNew = false;
         try {
             machine.onTimer(context, timer.timerId(), output);
             return output.end();
@@ -301,7 +310,7 @@ void execute(ReplicaCursor context, ByteBuffer input, Output output) { announceE
      */
     void activate(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
         announceEra(context); // a migration may use ids
-switchVersion(activate, context, undo);
+        switchVersion(activate, context, undo);
         closeDropped();
     }
 

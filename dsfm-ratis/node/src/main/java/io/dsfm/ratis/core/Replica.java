@@ -164,6 +164,9 @@ public final class Replica implements AutoCloseable {
             inputs.close(close);
         } else if (input instanceof Input.FireTimers fire) {
             inputs.fireTimers(fire.limit(), throughSequence, listener);
+        } else if (input instanceof Input.ExpireReplies expire) {
+            sessions.expireResponses(cursor.timestampNanos(), expire.ageNanos());
+            keys.eraseEvicted();
         } else if (input instanceof Input.Skip skip) {
             inputs.skip(skip);
         } else if (input instanceof Input.ChangeSettings change) {
@@ -455,6 +458,11 @@ public final class Replica implements AutoCloseable {
     /** Returns the size of the table of idempotency keys. */
     public KeyUsage keyUsage() {
         return keys.usage(cursor.timestampNanos());
+    }
+
+    /** Returns a log time that no stored reply precedes, or {@link Long#MAX_VALUE} if there is none. */
+    public long oldestReplyNanos() {
+        return Math.min(sessions.oldestNanos, keys.oldestNanos());
     }
 
     public Settings settings() {

@@ -29,8 +29,8 @@ final class ReplicaCursor implements InputContext {
     /** Whether any input so far had a caller. Not replicated state. */
     boolean hasSeenCaller;
 
-/** Whether an {@linkplain Eras era} has begun since the last input. The digest at a sequence must not change yet. */
-boolean isEraNew;
+    /** Whether an {@linkplain Eras era} has begun since the last input. The digest at a sequence must not change yet. */
+    boolean isEraNew;
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
     private boolean isReplay = true;
 
@@ -40,7 +40,7 @@ boolean isEraNew;
 
     /** Moves to the next entry. Log time never goes backwards, even if a new leader's clock is behind. */
     void nextEntry(InputBatch batch) {
-isEraNew |= Eras.of(batch.term()) > Eras.of(term);
+        isEraNew |= Eras.of(batch.term()) > Eras.of(term);
         index = batch.index();
         term = batch.term();
         timestampNanos = Math.max(timestampNanos, batch.timestampNanos());
@@ -69,8 +69,8 @@ isEraNew |= Eras.of(batch.term()) > Eras.of(term);
     Runnable rollback() {
         SnapshotHeader marked = new SnapshotHeader(index, term, sequence, timestampNanos, position, chain.last());
         boolean wasEraNew = isEraNew;
-return () -> {
-isEraNew = wasEraNew;
+        return () -> {
+            isEraNew = wasEraNew;
             moveTo(marked);
             chain.revertTo(sequence, marked.chainDigest());
         };

@@ -41,6 +41,9 @@ class SessionTable {
     private final List<Session> changed = new ArrayList<>();
     private long announcement;
 
+    /** The time of the oldest response since all were last visited. Not replicated state. */
+    long oldestNanos = Long.MAX_VALUE;
+
     SessionTable(UndoLog undo) {
         this.undo = undo;
     }
@@ -70,6 +73,22 @@ class SessionTable {
                 oldest != null && nowNanos - oldest.lastHeardNanos > timeoutNanos;
                 oldest = list.oldest()) {
             drop(oldest);
+        }
+    }
+
+    void expireResponses(long nowNanos, long ageNanos) {
+        oldestNanos = Long.MAX_VALUE;
+        for (Session session = open.oldest(); session != null; session = session.later) {
+            // Newest first, because the response to a repeated key has the time of the first one.
+            for (long number = session.lastNumber; number >= session.responses.firstNumber(); number--) {
+                long nanos = session.responses.find(number).timestampNanos();
+                if (nowNanos - nanos > ageNanos) {
+                    beforeResponsesChange(session);
+                    session.responses.dropThrough(number, nowNanos);
+                } else {
+                    oldestNanos = Math.min(oldestNanos, nanos);
+                }
+            }
         }
     }
 
@@ -266,6 +285,7 @@ class SessionTable {
 
     /** Consumes the session's next request number and caches the response. */
     void record(Session session, Response response, Settings settings) {
+        oldestNanos = Math.min(oldestNanos, response.timestampNanos());
         beforeResponsesChange(session);
         session.responses.add(response);
         consumeNumber(session, settings);
@@ -282,6 +302,7 @@ class SessionTable {
         beforeResponsesChange(session);
         session.responses.add(
                 session.lastNumber + 1, cursor, inputDigest, outputDigest, output.encoded(), output.encodedBytes());
+        oldestNanos = Math.min(oldestNanos, cursor.timestampNanos());
         consumeNumber(session, settings);
     }
 
@@ -338,6 +359,7 @@ class SessionTable {
         }
         out.writeLong(nextSessionId);
         out.writeInt(byClient.size());
+        oldestNanos = Long.MAX_VALUE;
         writeTo(out, open, withKeys);
         writeTo(out, closed, withKeys);
     }
@@ -408,6 +430,7 @@ class SessionTable {
         session.responses.startAt(first);
         for (long number = first; number < first + responseCount; number++) {
             Response response = readResponse(in, withKeys);
+            oldestNanos = Math.min(oldestNanos, response.timestampNanos());
             if (response.requestNumber() != number) {
                 throw new IOException("cached response out of order: clientId=" + session.clientId + ", requestNumber="
                         + response.requestNumber() + ", expected=" + number);
@@ -417,7 +440,8 @@ class SessionTable {
         return session;
     }
 
-    private static void writeResponse(DataOutputStream out, Response response, boolean withKeys) throws IOException {
+    private void writeResponse(DataOutputStream out, Response response, boolean withKeys) throws IOException {
+        oldestNanos = Math.min(oldestNanos, response.timestampNanos());
         out.writeLong(response.requestNumber());
         out.writeLong(response.index());
         out.writeLong(response.sequence());

@@ -20,9 +20,9 @@ enum SnapshotFormat {
     WITH_COMPACT_KEYS(4);
 
     /** Precedes the format number while {@link ReplicaCursor#isEraNew}. */
-private static final int NEW_ERA = 101;
+    private static final int NEW_ERA = 101;
 
-private final int number;
+    private final int number;
 
     SnapshotFormat(int number) {
         this.number = number;
@@ -39,7 +39,10 @@ private final int number;
         return number >= WITH_KEYS.number;
     }
 
-    void writeTo(DataOutputStream out, boolean isEraNew) throws IOException { if (isEraNew) { out.writeInt(NEW_ERA); }
+    void writeTo(DataOutputStream out, boolean isEraNew) throws IOException {
+        if (isEraNew) {
+            out.writeInt(NEW_ERA);
+        }
         out.writeInt(number);
     }
 
@@ -47,13 +50,14 @@ private final int number;
         return readFrom(in, jars -> {}, isEraNew -> {});
     }
 
-    static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars, Consumer<Boolean> onEra) throws IOException {
+    static SnapshotFormat readFrom(DataInputStream in, Consumer<DeployedJars> onJars, Consumer<Boolean> onEra)
+            throws IOException {
         int first = in.readInt();
         boolean hasJars = first == DeployedJars.SNAPSHOT_FORMAT;
         onJars.accept(hasJars ? DeployedJars.readFrom(in) : DeployedJars.NONE);
         int second = hasJars ? in.readInt() : first;
-onEra.accept(second == NEW_ERA);
-int number = second == NEW_ERA ? in.readInt() : second;
+        onEra.accept(second == NEW_ERA);
+        int number = second == NEW_ERA ? in.readInt() : second;
         for (SnapshotFormat format : values()) {
             if (format.number == number) {
                 return format;

@@ -46,6 +46,7 @@ public final class KeyFile implements KeyStorage {
     private final Executor writer;
     private final Semaphore unwritten = new Semaphore(UNWRITTEN_CHUNKS_MAX);
     private final BitSet usedSlots = new BitSet();
+    private final BitSet unerasedSlots = new BitSet();
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private volatile @Nullable Handles handles;
     private volatile boolean isUsed;
@@ -86,6 +87,33 @@ public final class KeyFile implements KeyStorage {
         unwritten.acquireUninterruptibly();
         writer.execute(chunk::write);
         return chunk;
+    }
+
+    @Override
+    public void eraseFreed() {
+        writer.execute(() -> {
+            for (int slot : unerasedSlots.stream().toArray()) {
+                zero(slot, chunkBytes());
+            }
+        });
+    }
+
+    private void zero(int slot, int length) {
+        try {
+            writeSlot(slot, new byte[length]);
+            unerasedSlots.clear(slot);
+        } catch (IOException e) {
+            warning.log(LOG, Level.WARN, "not erased", "cannot erase expired idempotency keys, will retry: " + e);
+        }
+    }
+
+    private void writeSlot(int slot, byte[] content) throws IOException {
+        RandomAccessFile file = open().writing;
+        file.seek((long) slot * chunkBytes());
+        file.write(content);
+        if (++written % CHUNKS_PER_FSYNC == 0) {
+            file.getFD().sync();
+        }
     }
 
     @Override
@@ -139,13 +167,9 @@ public final class KeyFile implements KeyStorage {
         void write() {
             slot = usedSlots.nextClearBit(0);
             usedSlots.set(slot);
+            unerasedSlots.clear(slot);
             try {
-                RandomAccessFile file = open().writing;
-                file.seek((long) slot * chunkBytes());
-                file.write(bytes);
-                if (++written % CHUNKS_PER_FSYNC == 0) {
-                    file.getFD().sync();
-                }
+                writeSlot(slot, bytes);
                 bytes = null;
             } catch (IOException e) {
                 if (++failedChunks == FAILED_CHUNKS_MAX) {
@@ -178,9 +202,15 @@ public final class KeyFile implements KeyStorage {
         }
 
         @Override
+        public void erase(int length) {
+            writer.execute(() -> zero(slot, length));
+        }
+
+        @Override
         public void free() {
             writer.execute(() -> {
                 usedSlots.clear(slot);
+                unerasedSlots.set(slot);
                 failedChunks -= bytes == null ? 0 : 1;
             });
         }

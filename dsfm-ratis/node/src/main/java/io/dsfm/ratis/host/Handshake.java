@@ -41,8 +41,8 @@ public record Handshake(
     /** Key in the response: whether the host accepts {@link MessageType#HAS_WORK}. */
     public static final String BACKGROUND_WORK = "background-work";
 
-/** Key in the response: whether the host accepts {@link MessageType#HISTORY_LOST}. */
-public static final String HISTORY_LOST = "history-lost";
+    /** Key in the response: whether the host accepts {@link MessageType#HISTORY_LOST}. */
+    public static final String HISTORY_LOST = "history-lost";
 
     /** Key in the response: whether the host accepts the callers of inputs and queries. */
     public static final String CALLERS = "callers";

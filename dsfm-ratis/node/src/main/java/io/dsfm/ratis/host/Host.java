@@ -133,8 +133,11 @@ final class Host {
             case SNAPSHOT -> writeSnapshot();
             case RESTORE -> restoreSnapshot(message);
             case VERSION -> switchVersion(message.body().getInt());
-            case HISTORY_LOST -> { machine.onHistoryLost(message.body().getLong()); link.send(answer.begin(MessageType.DONE)); }
-case MARK -> revertible().mark(message.body().getLong());
+            case HISTORY_LOST -> {
+                machine.onHistoryLost(message.body().getLong());
+                link.send(answer.begin(MessageType.DONE));
+            }
+            case MARK -> revertible().mark(message.body().getLong());
             case REVERT -> revertible().revertTo(message.body().getLong());
             case FORGET -> revertible().forgetBefore(message.body().getLong());
             default -> throw new IOException("unexpected message for a host process: " + message.type());

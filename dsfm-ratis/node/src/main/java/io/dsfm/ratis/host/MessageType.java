@@ -52,8 +52,8 @@ public enum MessageType {
     HAS_WORK(21),
     /** To a host that accepted it in the handshake: a {@link #QUERY} that starts with its caller. */
     QUERY_AS(22),
-/** To a host that accepted it in the handshake: raise the id counters. The response is {@link #DONE}. */
-HISTORY_LOST(23),
+    /** To a host that accepted it in the handshake: raise the id counters. The response is {@link #DONE}. */
+    HISTORY_LOST(23),
     /** To DSFM's own host: read a service's tables. The response is {@link #ANSWER}. */
     TABLES(41);
 

@@ -48,11 +48,14 @@ public class JarMachine implements StateMachine, AutoCloseable {
     }
 
     /** Whether {@link #onHistoryLost} has an effect on any machine, wrapped or not. */
-public static boolean handlesLostHistory(StateMachine any) {
-return any instanceof JarMachine wrapper ? OlderServices.overrides(wrapper.machine) || OlderServices.includes(wrapper.machine) : OlderServices.overrides(any);
-}
+    public static boolean handlesLostHistory(StateMachine any) {
+        return any instanceof JarMachine wrapper
+                ? OlderServices.overrides(wrapper.machine) || OlderServices.includes(wrapper.machine)
+                : OlderServices.overrides(any);
+    }
 
-@Override public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+    @Override
+    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         contextLoader.run(() -> machine.execute(context, input, outputs));
     }
 
@@ -97,11 +100,16 @@ return any instanceof JarMachine wrapper ? OlderServices.overrides(wrapper.machi
     }
 
     @Override
-public void onHistoryLost(long idFloor) {
-if (OlderServices.includes(machine)) { contextLoader.run(() -> OlderServices.raiseIds(machine, idFloor)); } else { contextLoader.run(() -> machine.onHistoryLost(idFloor)); }
-}
+    public void onHistoryLost(long idFloor) {
+        if (OlderServices.includes(machine)) {
+            contextLoader.run(() -> OlderServices.raiseIds(machine, idFloor));
+        } else {
+            contextLoader.run(() -> machine.onHistoryLost(idFloor));
+        }
+    }
 
-@Override public boolean hasBackgroundWork() {
+    @Override
+    public boolean hasBackgroundWork() {
         return contextLoader.call(machine::hasBackgroundWork);
     }
 

@@ -19,11 +19,14 @@ final class OlderServices {
 
     static boolean overrides(StateMachine machine) {
         return Arrays.stream(machine.getClass().getMethods())
-                .anyMatch(each -> each.getName().equals("onHistoryLost") && each.getDeclaringClass() != StateMachine.class);
+                .anyMatch(each ->
+                        each.getName().equals("onHistoryLost") && each.getDeclaringClass() != StateMachine.class);
     }
 
     static void raiseIds(StateMachine machine, long idFloor) {
-        byte[] floor = ByteBuffer.allocate(Long.BYTES).putLong(idFloor ^ Long.MIN_VALUE).array();
+        byte[] floor = ByteBuffer.allocate(Long.BYTES)
+                .putLong(idFloor ^ Long.MIN_VALUE)
+                .array();
         Object rows = call(machine, "rows");
         Object ids = call(rows, "table", "$ids");
         call(rows, "begin");

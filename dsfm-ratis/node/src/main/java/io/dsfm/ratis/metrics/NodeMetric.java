@@ -172,6 +172,7 @@ public enum NodeMetric {
             "Size of the keys within their minimum retention, which cannot be evicted."),
     KEY_MAX_BYTES(
             "idempotency.maxBytes", "dsfm_idempotency_max_bytes", "Protected size at which new keys are refused."),
+    DATA_AGE("data.oldestMillis.", "dsfm_oldest_data_seconds", 1e-3, "Age of the oldest data, or 0 for none.", "kind"),
     KEY_AGE("idempotency.oldestMillis", "dsfm_idempotency_oldest_seconds", 1e-3, "Age of the oldest key, in log time."),
     KEY_RETRIES(
             "idempotency.retries",

@@ -4,8 +4,10 @@ import io.dsfm.ratis.access.CallerPolicy;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.Idempotency;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.KeyLimits;
 import io.dsfm.ratis.core.KeyUsage;
+import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
@@ -14,6 +16,8 @@ import io.dsfm.ratis.gateway.Gateway;
 import io.dsfm.ratis.node.backup.ArchiveHolds;
 import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.election.Leadership;
+import io.dsfm.ratis.node.erasure.Eraser;
+import io.dsfm.ratis.node.erasure.OldestData;
 import io.dsfm.ratis.node.health.Housekeeping;
 import io.dsfm.ratis.node.health.LocalHealth;
 import io.dsfm.ratis.node.health.Readiness;
@@ -131,6 +135,9 @@ final class NodeParts {
     private final LogClock clock;
     private final KeySupport compactKeySupport;
     private final Housekeeping housekeeping;
+    private final OldestData oldest;
+    private final Eraser eraser;
+    private final KeySupport expirySupport;
     private final List<StallWatch> stallWatches;
 
     /** Set by {@link #start}. */
@@ -217,6 +224,9 @@ final class NodeParts {
         // Periodic tasks
         NodeTls tls = surroundings.tls();
         housekeeping = new Housekeeping(execution, store, snapshots, leadership, peers.snapshotPolls::executedIndex);
+        oldest = new OldestData(store, execution, clock::now);
+        eraser = new Eraser(oldest, snapshots, log, this::expireReplies);
+        expirySupport = keySupport(4, () -> false);
         stallWatches = execution.instances().stream()
                 .map(instance -> new StallWatch(
                         instance, execution.feed(), config.arbiter().stall()))
@@ -285,6 +295,15 @@ final class NodeParts {
                 isUsed);
     }
 
+    /** A key may be repeated until its retention ends, and that response must then last as long as a session. */
+    private void expireReplies() {
+        Duration age =
+                config.sessions().timeout().plus(config.sessions().idempotency().retention());
+        Input noOp = new Input.KeepAlive(0, 0, Owner.NONE);
+        inputPath.offer(expirySupport.isSupported() ? new Input.ExpireReplies(age.toNanos()) : noOp, null);
+        inputPath.signal();
+    }
+
     private KeyLimits keyLimits(KeyUsage usage) {
         Idempotency keys = config.sessions().idempotency();
         KeyLimits limits = new KeyLimits(
@@ -323,6 +342,8 @@ final class NodeParts {
                         join::identity,
                         peers.rivals));
         recovery.learn(stored.missing());
+        var erasure = Optional.ofNullable(config.snapshots().erasure());
+        erasure.ifPresent(limits -> execution.stream().limitAge(limits.results().toNanos()));
         execution.stream().start();
 
         long releasedIndex = execution.stream().foundIndex();
@@ -347,6 +368,7 @@ final class NodeParts {
             keySupport.remember();
             compactKeySupport.remember();
             jarAndCallerSupport.remember();
+            erasure.ifPresent(limits -> expirySupport.remember());
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
                 stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
                 versions.run();
@@ -362,11 +384,13 @@ final class NodeParts {
         registerMetrics();
         Gateway gateway = ports.open(this);
         restore.start();
+        erasure.ifPresent(eraser::start);
         return gateway;
     }
 
     private void registerMetrics() {
         JvmMetrics.register(metrics);
+        oldest.register(metrics);
         metrics.ofExecution(execution, digests);
         metrics.ofShadows(shadows, execution);
         metrics.ofInputPath(inputPath);
@@ -402,6 +426,7 @@ final class NodeParts {
     boolean close() {
         ports.close();
         try {
+            eraser.stop();
             deployment.stop();
             snapshots.close();
             skips.close();

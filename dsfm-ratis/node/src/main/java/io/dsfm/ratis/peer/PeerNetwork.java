@@ -18,8 +18,8 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public interface PeerNetwork extends AutoCloseable {
 
-    /** What this build reads: 1 is idempotency keys, 2 adds their compact form, and 3 adds deployed jars and callers. */
-    int KEYS_VERSION = 3;
+    /** What this build reads: 1 is idempotency keys, 2 their compact form, 3 deployed jars and callers, 4 reply expiry. */
+    int KEYS_VERSION = 4;
 
     /** The random secret that this node tells only its peers, to prove itself on their client ports; empty for none. */
     default String secret() {

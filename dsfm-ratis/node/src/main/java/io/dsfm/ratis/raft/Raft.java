@@ -2,6 +2,7 @@ package io.dsfm.ratis.raft;
 
 import io.dsfm.ratis.metrics.Exposition;
 import io.dsfm.ratis.peer.PeerException;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,6 +26,9 @@ public interface Raft extends RaftStatus, LogWriter {
 
     /** Starts deleting the segments that end at or before {@code index}, which a durable snapshot must cover. */
     void purge(long index);
+
+    /** Closes the open segment, so that it can be purged. The next entry starts a new one. */
+    void closeSegment() throws IOException;
 
     /** The highest index that is both committed and in this node's log on disk. */
     long durableCommitIndex();

@@ -51,13 +51,18 @@ final class ErasTest {
 
     private void execute(long term, long micros, Batches inputs) {
         long index = driver.replica.lastIndex() + 1;
-        driver.execute(InputBatchCodec.decode(term, index, inputs.build(index, micros * 1_000).bytes()));
+        driver.execute(InputBatchCodec.decode(
+                term, index, inputs.build(index, micros * 1_000).bytes()));
     }
 
     private StateMachine machine() {
         StateMachine counters = new Counters.InArray();
         Class<?>[] types = {StateMachine.class, Revertible.class};
-        return (StateMachine) Proxy.newProxyInstance(getClass().getClassLoader(), types, (self, method, arguments) ->
-            switch (method.getName()) { case "onHistoryLost" -> floors.add(arguments[0]); case "mark", "revertTo" -> null; default -> method.invoke(counters, arguments); });
+        return (StateMachine) Proxy.newProxyInstance(
+                getClass().getClassLoader(), types, (self, method, arguments) -> switch (method.getName()) {
+                    case "onHistoryLost" -> floors.add(arguments[0]);
+                    case "mark", "revertTo" -> null;
+                    default -> method.invoke(counters, arguments);
+                });
     }
 }

@@ -34,6 +34,21 @@ final class KeyFileTest {
     }
 
     @Test
+    void erasesFreedSlotsUnlessTheyWereReused() {
+        KeyFile file = new KeyFile(directory, Runnable::run);
+        Chunk first = store(file, 1);
+        Chunk second = store(file, 2);
+        first.free();
+        second.free();
+        Chunk third = store(file, 3);
+        file.eraseFreed();
+        assertThat(new int[] {read(second), read(third)}).containsExactly(0, 3);
+        third.erase(file.chunkBytes());
+        assertThat(read(third)).isZero();
+        file.close();
+    }
+
+    @Test
     void aChunkIsReadableBeforeItsWriteAndAfterAFailedOne() {
         ArrayDeque<Runnable> writes = new ArrayDeque<>();
         Chunk chunk = store(new KeyFile(directory.resolve("missing"), writes::add), 7);

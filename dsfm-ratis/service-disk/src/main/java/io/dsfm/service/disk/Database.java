@@ -50,31 +50,38 @@ final class Database {
     final WriteOptions writeOptions;
     final RocksDB rocks;
     private final CompactionMonitor monitor;
+    private final PeriodicCompaction compaction;
 
-    private Database(ScratchDirectory directory, long cacheBytes) throws RocksDBException {
+    private Database(ScratchDirectory directory, DiskSettings settings) throws RocksDBException {
         this.directory = directory;
         try {
             writeOptions = own(new WriteOptions()).setDisableWAL(true);
-            rocks = own(RocksDB.open(options(cacheBytes), directory.path().toString()));
+            rocks = own(RocksDB.open(
+                    options(settings.cacheBytes(), settings.maxAgeSeconds() > 0),
+                    directory.path().toString()));
         } catch (RocksDBException e) {
             closeNatives();
             throw e;
         }
         monitor = new CompactionMonitor(rocks, directory.path());
         monitor.start();
+        compaction = new PeriodicCompaction(rocks, writeOptions);
+        if (settings.maxAgeSeconds() > 0) {
+            compaction.start(settings.maxAgeSeconds() * 1_000 / 4);
+        }
     }
 
     /** Opens an empty database, with one reference. The database owns the directory unless this throws. */
-    static Database open(ScratchDirectory directory, long cacheBytes) throws IOException {
+    static Database open(ScratchDirectory directory, DiskSettings settings) throws IOException {
         warnIfInMemory(directory.path());
         try {
-            return new Database(directory, cacheBytes);
+            return new Database(directory, settings);
         } catch (RocksDBException e) {
             throw failure(directory, e.getMessage(), e);
         }
     }
 
-    private Options options(long cacheBytes) {
+    private Options options(long cacheBytes, boolean isErasing) {
         long writeBufferBytes = Math.min(cacheBytes / 2 / WRITE_BUFFERS, WRITE_BUFFER_MAX_BYTES);
         // Indexes and filters grow with the data, so they are cached in small partitions like any other block.
         BlockBasedTableConfig tables = new BlockBasedTableConfig()
@@ -96,7 +103,7 @@ final class Database {
                 .setAllowFAllocate(false)
                 // Spreads write-back, so that syncing a finished file does not delay the Raft log's fsync.
                 .setBytesPerSync(MIB)
-                .setMaxManifestFileSize(16 * MIB)
+                .setMaxManifestFileSize(isErasing ? 1 : 16 * MIB) // it quotes keys of deleted files
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0)
                 .setMaxLogFileSize(MIB)
@@ -145,6 +152,7 @@ final class Database {
     void release() {
         if (references.decrementAndGet() == 0) {
             monitor.close();
+            compaction.close();
             closeNatives();
             directory.close();
         }

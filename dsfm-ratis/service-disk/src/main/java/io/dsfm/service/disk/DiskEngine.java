@@ -25,7 +25,7 @@ public final class DiskEngine implements Engine {
         Database database = null;
         try {
             NativeLibrary.load(parsed.directory());
-            database = Database.open(directory, parsed.cacheBytes());
+            database = Database.open(directory, parsed);
             return new DiskStore(database);
         } catch (IOException e) {
             throw new IOError(e);

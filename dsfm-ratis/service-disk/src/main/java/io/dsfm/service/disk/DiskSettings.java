@@ -15,11 +15,13 @@ import java.util.regex.Pattern;
  *
  * @param directory where the store creates a subdirectory of its own
  * @param cacheBytes native memory for the block cache and the write buffers together
+ * @param maxAgeSeconds when a deleted row must be in no file; 0 for no limit. The node sets it
  */
-record DiskSettings(Path directory, long cacheBytes) {
+record DiskSettings(Path directory, long cacheBytes, long maxAgeSeconds) {
 
     private static final String DIRECTORY = "directory";
     private static final String CACHE = "cache";
+    private static final String MAX_AGE = "max-age";
     private static final String CACHE_DEFAULT = "64MiB";
     private static final long CACHE_MIN_BYTES = 4L << 20;
     private static final long CACHE_MAX_BYTES = 1L << 40;
@@ -28,7 +30,7 @@ record DiskSettings(Path directory, long cacheBytes) {
 
     static DiskSettings parse(Map<String, String> settings) {
         Set<String> unknown = new TreeSet<>(settings.keySet());
-        unknown.removeAll(Set.of(DIRECTORY, CACHE));
+        unknown.removeAll(Set.of(DIRECTORY, CACHE, MAX_AGE));
         if (!unknown.isEmpty()) {
             throw new IllegalArgumentException(
                     "unknown settings of the disk engine: " + unknown + "; accepted: " + CACHE + ", " + DIRECTORY);
@@ -36,7 +38,8 @@ record DiskSettings(Path directory, long cacheBytes) {
         String directory = settings.get(DIRECTORY);
         return new DiskSettings(
                 directory == null ? defaultDirectory(temporaryDirectory(), Path.of("/var/tmp")) : directory(directory),
-                cacheBytes(settings.getOrDefault(CACHE, CACHE_DEFAULT)));
+                cacheBytes(settings.getOrDefault(CACHE, CACHE_DEFAULT)),
+                Long.parseLong(settings.getOrDefault(MAX_AGE, "0s").replace("s", "")));
     }
 
     static Path temporaryDirectory() {

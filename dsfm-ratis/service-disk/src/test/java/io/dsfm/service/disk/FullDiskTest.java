@@ -94,7 +94,7 @@ final class FullDiskTest {
         NativeLibrary.load(DiskSettings.temporaryDirectory());
         isMounted = run("mount", "-t", "tmpfs", "-o", "size=" + size, "tmpfs", disk.toString());
         assumeTrue(isMounted, "no file system can be mounted here");
-        return Database.open(ScratchDirectory.create(disk), 4 << 20);
+        return Database.open(ScratchDirectory.create(disk), new DiskSettings(disk, 4 << 20, 0));
     }
 
     private byte[] bytes(int length) {

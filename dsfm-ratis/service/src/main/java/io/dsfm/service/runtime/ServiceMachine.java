@@ -96,11 +96,12 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     }
 
     @Override
-public void onHistoryLost(long idFloor) {
-dispatcher.system.raiseIds(idFloor);
-}
+    public void onHistoryLost(long idFloor) {
+        dispatcher.system.raiseIds(idFloor);
+    }
 
-@Override public boolean hasBackgroundWork() {
+    @Override
+    public boolean hasBackgroundWork() {
         return !dispatcher.indexes.steps().isEmpty();
     }
 

@@ -63,13 +63,15 @@ final class SystemTables {
     }
 
     /** Raises both counters, even if they were never used, in a transaction of its own. */
-void raiseIds(long floor) {
-rows.begin();
-for (byte[] key : new byte[][] {ID_KEY, TIMER_ID_KEY}) { rows.put(ids, key, Keys.LONG.encode(Math.max(last(key), floor))); }
-rows.commit();
-}
+    void raiseIds(long floor) {
+        rows.begin();
+        for (byte[] key : new byte[][] {ID_KEY, TIMER_ID_KEY}) {
+            rows.put(ids, key, Keys.LONG.encode(Math.max(last(key), floor)));
+        }
+        rows.commit();
+    }
 
-long addTimer(String type, byte[] message) {
+    long addTimer(String type, byte[] message) {
         TableSlot table = timers.get(type);
         if (table == null) {
             throw new IllegalArgumentException(
@@ -106,9 +108,12 @@ long addTimer(String type, byte[] message) {
         return null;
     }
 
-    private long last(byte[] key) { byte[] last = rows.get(ids, key); return last == null ? 0 : Keys.LONG.decode(last); }
+    private long last(byte[] key) {
+        byte[] last = rows.get(ids, key);
+        return last == null ? 0 : Keys.LONG.decode(last);
+    }
 
-private long increment(byte[] key) {
+    private long increment(byte[] key) {
         Meter.onWrite(Long.BYTES);
         long next = last(key) + 1;
         rows.put(ids, key, Keys.LONG.encode(next));

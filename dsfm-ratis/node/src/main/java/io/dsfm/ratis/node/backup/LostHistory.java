@@ -17,14 +17,19 @@ public final class LostHistory {
 
     public static void mark(NodeConfig config, long lastLogTerm) throws IOException {
         var segments = RaftDirectory.of(config.dataDirectory(), config.group()).segments();
-        long term = StoredVote.isEmptied(segments) ? lastLogTerm : Math.max(lastLogTerm, StoredVote.read(segments).term());
+        long term = StoredVote.isEmptied(segments)
+                ? lastLogTerm
+                : Math.max(lastLogTerm, StoredVote.read(segments).term());
         new StoredVote(Eras.nextTerm(term, Instant.now().getEpochSecond()), StoredVote.NO_VOTE).write(segments);
     }
 
     static void onRestored(NodeConfig config, Replica replica) throws IOException {
         mark(config, replica.lastTerm());
         if (!JarMachine.handlesLostHistory(replica.machine())) {
-            LoggerFactory.getLogger(LostHistory.class).warn("IDS MAY REPEAT: the state machine does not implement onHistoryLost. If it hands out ids, raise its counters above those of the lost inputs before clients connect: application={}", config.application());
+            LoggerFactory.getLogger(LostHistory.class)
+                    .warn(
+                            "IDS MAY REPEAT: the state machine does not implement onHistoryLost. If it hands out ids, raise its counters above those of the lost inputs before clients connect: application={}",
+                            config.application());
         }
     }
 }

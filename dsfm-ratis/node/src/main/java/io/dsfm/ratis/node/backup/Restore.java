@@ -119,7 +119,7 @@ public final class Restore {
             }
             long identity = identity(backup.header(), replica);
             write(config, replica, identity);
-LostHistory.onRestored(config, replica);
+            LostHistory.onRestored(config, replica);
             directory.finish(replica.version());
             return describe(backup, replica, identity);
         } finally {

@@ -20,6 +20,7 @@ import io.dsfm.ratis.core.SnapshotHeader;
  * @param hasOwners whether any client id has ever had an owner
  * @param hasSeenCaller whether the instance has executed an input with a caller
  * @param keys the size and limits of the table of idempotency keys
+ * @param oldestReplyNanos see {@link Replica#oldestReplyNanos}
  * @param version the application's specification version
  */
 public record Progress(
@@ -35,6 +36,7 @@ public record Progress(
         boolean hasOwners,
         boolean hasSeenCaller,
         KeyUsage keys,
+        long oldestReplyNanos,
         int version) {
 
     static Progress of(Replica replica) {
@@ -51,6 +53,7 @@ public record Progress(
                 replica.hasOwners(),
                 replica.hasSeenCaller(),
                 replica.keyUsage(),
+                replica.oldestReplyNanos(),
                 replica.version());
     }
 
@@ -73,6 +76,7 @@ public record Progress(
                 false,
                 false,
                 KeyUsage.NONE,
+                Long.MAX_VALUE,
                 version);
     }
 }

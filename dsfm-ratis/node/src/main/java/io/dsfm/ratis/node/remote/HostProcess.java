@@ -52,7 +52,7 @@ final class HostProcess {
     private boolean isUnmapped;
 
     volatile boolean offersBackgroundWork;
-volatile boolean acceptsHistoryLost;
+    volatile boolean acceptsHistoryLost;
     private volatile boolean acceptsReplayFlag;
     private volatile boolean acceptsCallers;
     private volatile String why = "it exited unexpectedly";
@@ -91,7 +91,7 @@ volatile boolean acceptsHistoryLost;
         connector.switchOver(welcome, !isShadow);
         acceptsReplayFlag = Boolean.parseBoolean(welcome.get(Handshake.REPLAY_FLAG));
         offersBackgroundWork = Boolean.parseBoolean(welcome.get(Handshake.BACKGROUND_WORK));
-acceptsHistoryLost = Boolean.parseBoolean(welcome.get(Handshake.HISTORY_LOST));
+        acceptsHistoryLost = Boolean.parseBoolean(welcome.get(Handshake.HISTORY_LOST));
         acceptsCallers = Boolean.parseBoolean(welcome.get(Handshake.CALLERS));
         return welcome;
     }

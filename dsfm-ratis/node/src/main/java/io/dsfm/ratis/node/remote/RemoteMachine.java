@@ -236,11 +236,16 @@ class RemoteMachine implements PipelinedMachine {
     }
 
     @Override
-public void onHistoryLost(long idFloor) {
-if (process.acceptsHistoryLost) { request.begin(MessageType.HISTORY_LOST).putLong(idFloor); call(timeout); require(MessageType.DONE, 0); }
-}
+    public void onHistoryLost(long idFloor) {
+        if (process.acceptsHistoryLost) {
+            request.begin(MessageType.HISTORY_LOST).putLong(idFloor);
+            call(timeout);
+            require(MessageType.DONE, 0);
+        }
+    }
 
-@Override public boolean hasBackgroundWork() {
+    @Override
+    public boolean hasBackgroundWork() {
         if (!process.offersBackgroundWork) {
             return false;
         }

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines whether every member can read a version of idempotency keys or, as version 3, callers. An older member would
- * stop at it in the log.
+ * Determines whether every member can read a version of idempotency keys or, as versions 3 and 4, callers and the
+ * expiry of replies. An older member would stop at it in the log.
  *
  * <p>A member declares its support in the handshake. A file remembers that across restarts of this node, so that a member
  * that is merely down does not block the first key. Once the log has a key, the members no longer matter.

@@ -9,12 +9,14 @@ import io.dsfm.ratis.gateway.StreamSink;
 import io.dsfm.ratis.node.results.store.OutcomeCodec;
 import io.dsfm.ratis.node.results.store.ResultStore;
 import io.dsfm.ratis.node.results.store.StoreLimits;
+import io.dsfm.ratis.node.results.store.StoredResults;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;
 import io.dsfm.ratis.stream.ResultFilter;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.Wake;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -73,6 +75,8 @@ public final class StreamAgent implements Runnable {
 
     private volatile long oldest = 1;
     private volatile long newest;
+    private volatile long oldestNanosInMemory = Long.MAX_VALUE;
+    private volatile long ageNanosMax;
     private volatile boolean isStopped;
     /** Whether a result was added since the last flush. Confined to the release thread. */
     private boolean isAnyAdded;
@@ -195,6 +199,21 @@ public final class StreamAgent implements Runnable {
         return found;
     }
 
+    /** Sets the age by which a result must be gone. Call it before {@link #start}. */
+    public void limitAge(long nanos) {
+        ageNanosMax = nanos;
+        command(() -> store.limitSpan(nanos / 8));
+    }
+
+    /** Drops old results early enough for the oldest one in each file to meet the limit. */
+    public void expire(long nowNanos) {
+        command(() -> store.dropBefore(nowNanos - ageNanosMax / 4 * 3, directory));
+    }
+
+    public long oldestNanos() throws IOException {
+        return Math.min(oldestNanosInMemory, StoredResults.oldestNanos(directory));
+    }
+
     public StateDigests stateDigests() {
         return stateDigests;
     }
@@ -274,6 +293,9 @@ public final class StreamAgent implements Runnable {
         subscribers = subscriptions.size();
         oldest = store.oldest();
         newest = store.last();
+        if (config.diskBytes() == 0) {
+            oldestNanosInMemory = store.oldestNanosInMemory();
+        }
         return isBusy;
     }
 

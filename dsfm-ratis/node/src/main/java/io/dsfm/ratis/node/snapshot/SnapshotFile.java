@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.disk.StepwiseTruncation;
 import java.io.BufferedInputStream;
@@ -137,6 +138,21 @@ public final class SnapshotFile {
             in.readUTF();
             return in.readInt();
         }
+    }
+
+    /** Returns a snapshot's log time without verifying the file, or 0 if its header is damaged. */
+    public static long timestampOf(Path file, Identity identity) throws IOException {
+        long[] nanos = {0};
+        try (InputStream stream = new BufferedInputStream(Files.newInputStream(file))) {
+            if (looksIntact(file, identity)) {
+                readVerified(
+                        stream,
+                        Files.size(file),
+                        identity,
+                        (version, in) -> nanos[0] = SnapshotHeader.readFrom(in).timestampNanos());
+            }
+        }
+        return nanos[0];
     }
 
     /** Verifies the file, then reads its content. */

@@ -47,6 +47,11 @@ public final class RatisState {
     private static final Field WORKER_RUNNING = field(WORKER.getType(), "running");
 
     private static final Field AFTER_FLUSH = field(WORKER.getType(), "submitUpdateCommitEvent");
+    private static final Field CACHE = field(SegmentedRaftLog.class, "cache");
+    private static final Method OPEN_SEGMENT = method(CACHE.getType(), "getOpenSegment");
+    private static final Method ROLL = method(CACHE.getType(), "rollOpenSegment", boolean.class);
+    private static final Method HAS_ENTRIES = method(OPEN_SEGMENT.getReturnType(), "hasEntries");
+    private static final Method CLOSE_FILE = method(WORKER.getType(), "closeLogSegment", OPEN_SEGMENT.getReturnType());
     private static final Field EXECUTOR = field(STATE.getDeclaringClass(), "serverExecutor");
 
     private RatisState() {}
@@ -107,6 +112,21 @@ public final class RatisState {
         write(WORKER_RUNNING, read(WORKER, log), false);
     }
 
+    /** Closes the open segment as the installation of a snapshot does, which holds only the division's monitor. */
+    @SuppressWarnings("try")
+    public static void closeSegment(RaftServer.Division division) throws IOException {
+        SegmentedRaftLog log = (SegmentedRaftLog) division.getRaftLog();
+        synchronized (division) {
+            try (var locked = log.writeLock()) {
+                Object open = log.isOpened() ? call(OPEN_SEGMENT, read(CACHE, log)) : null;
+                if (open != null && (boolean) call(HAS_ENTRIES, open)) {
+                    call(CLOSE_FILE, read(WORKER, log), open);
+                    call(ROLL, read(CACHE, log), false);
+                }
+            }
+        }
+    }
+
     /** Makes a configuration of the log known. Does nothing if it already is. */
     static void addConfiguration(RaftServer.Division division, RaftConfiguration members) throws IOException {
         call(ADD_CONFIGURATION, call(STATE, division), members);
@@ -125,13 +145,19 @@ public final class RatisState {
         try {
             // Derived from a class, so that it also holds where Ratis is relocated.
             String typeName = RaftServer.class.getPackageName() + ".impl." + type;
-            Method method = Class.forName(typeName, false, RaftServer.class.getClassLoader())
-                    .getDeclaredMethod(name, parameters);
+            return method(Class.forName(typeName, false, RaftServer.class.getClassLoader()), name, parameters);
+        } catch (ClassNotFoundException e) {
+            throw missing(type, e);
+        }
+    }
+
+    private static Method method(Class<?> type, String name, Class<?>... parameters) {
+        try {
+            Method method = type.getDeclaredMethod(name, parameters);
             method.setAccessible(true);
             return method;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException(
-                    "unsupported version of Apache Ratis: missing=" + type + "." + name + ", accepted: 3.3.0", e);
+            throw missing(type.getSimpleName() + "." + name, e);
         }
     }
 
@@ -141,9 +167,13 @@ public final class RatisState {
             field.setAccessible(true);
             return field;
         } catch (NoSuchFieldException e) {
-            throw new IllegalStateException(
-                    "unsupported version of Apache Ratis: missing=" + name + ", accepted: 3.3.0", e);
+            throw missing(name, e);
         }
+    }
+
+    private static IllegalStateException missing(String name, Exception e) {
+        return new IllegalStateException(
+                "unsupported version of Apache Ratis: missing=" + name + ", accepted: 3.3.0", e);
     }
 
     private static Object read(Field field, @Nullable Object target) {

@@ -13,6 +13,7 @@ import io.dsfm.ratis.raft.Raft;
 import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.ReplicationDelay;
 import io.dsfm.ratis.raft.rpc.PeerRpcType;
+import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.rpc.ReadQuorum;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import java.io.IOException;
@@ -195,6 +196,11 @@ public final class RatisReplica implements Raft {
     @Override
     public void purge(long index) {
         LogPurge.begin(directory.segments(), index, division.getRaftLog()::purge);
+    }
+
+    @Override
+    public void closeSegment() throws IOException {
+        RatisState.closeSegment(division);
     }
 
     private RaftClientRequest request(RaftClientRequest.Type type, byte[] content) {

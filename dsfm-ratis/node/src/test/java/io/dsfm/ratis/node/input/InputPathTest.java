@@ -172,8 +172,8 @@ final class InputPathTest implements LogWriter {
         offer(path, input(101, 1));
         assertThat(path.doWork()).isFalse();
 
-        mostAdvanced =
-                new Progress(1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, Versions.ANY);
+        mostAdvanced = new Progress(
+                1, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, Versions.ANY);
 
         assertThat(path.doWork()).isTrue();
     }
@@ -196,7 +196,7 @@ final class InputPathTest implements LogWriter {
 
     private Progress withDueTimer(long index) {
         return new Progress(
-                index, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, Versions.ANY);
+                index, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, Versions.ANY);
     }
 
     private InputPath congestedPathWithOneEntryInFlight() {
@@ -311,7 +311,7 @@ final class InputPathTest implements LogWriter {
     void noTimerFiresBeforeTheLogSaysWhichVersionRuns() {
         InputPath path = path();
         mostAdvanced =
-                new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 2);
+                new Progress(lastIndex, 1, 0, 0, 0, 0, logTime, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, 2);
         level = null;
         assertThat(path.doWork()).isFalse();
 
@@ -474,7 +474,7 @@ final class InputPathTest implements LogWriter {
 
     private static Progress progress(long index, int version) {
         return new Progress(
-                index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, false, KeyUsage.NONE, version);
+                index, 1, 0, 0, 0, 0, Long.MAX_VALUE, 0, Settings.INITIAL, false, false, KeyUsage.NONE, 0, version);
     }
 
     private InputPath path() {

@@ -40,6 +40,11 @@ final class DiskLog {
     private long sizeBytes;
     private long results;
 
+    /** The most log time that a segment may span, and the time at which the newest one starts. */
+    long spanNanos = Long.MAX_VALUE;
+
+    private long startedNanos;
+
     private DiskLog(Path directory, StoreLimits limits, Sealer sealer) {
         this.directory = directory;
         this.limits = limits;
@@ -59,7 +64,7 @@ final class DiskLog {
 
     /** Lists the result files, oldest first. */
     static List<Path> files(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
+        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
             return files.filter(file -> Segment.firstSequence(file) > 0)
                     .sorted(Comparator.comparingLong(Segment::firstSequence))
                     .toList();
@@ -117,6 +122,10 @@ final class DiskLog {
         return segments.getFirst().firstSequence();
     }
 
+    long lastOfFirstFile() {
+        return segments.getFirst().lastSequence();
+    }
+
     /** Returns the newest sequence. The log must not be empty. */
     long last() {
         return segments.getLast().lastSequence();
@@ -129,7 +138,8 @@ final class DiskLog {
         boolean isFull = newest == null
                 || newest.sizeBytes() + length > limits.segmentBytes() && newest.results() > 0
                 || newest.results() >= limits.segmentResults();
-        if (isFull) {
+        if (isFull || ResultCodec.timestampNanos(record) - startedNanos > spanNanos) {
+            startedNanos = ResultCodec.timestampNanos(record);
             newest = startSegment(sequence);
         }
         newest.onAppended(sequence, length);
@@ -186,7 +196,7 @@ final class DiskLog {
         }
     }
 
-    /** Deletes the damaged file that contains this sequence, and all older files. */
+    /** Deletes the file that contains this sequence, and all older files. */
     void dropThrough(long sequence) throws IOException {
         while (!segments.isEmpty() && segments.getFirst().firstSequence() <= sequence) {
             if (segments.size() == 1) {

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.results.store;
 
+import io.dsfm.ratis.stream.ResultCodec;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Objects;
@@ -133,7 +134,7 @@ final class MemoryRing {
         return both;
     }
 
-    private void dropFirst() {
+    void dropFirst() {
         bytes -= lengths[slot(first)];
         blocks[slot(first)] = null;
         first++;
@@ -154,6 +155,10 @@ final class MemoryRing {
         return lengths[slot] > SHARED_BYTES_MAX
                 ? block
                 : Arrays.copyOfRange(block, offsets[slot], offsets[slot] + lengths[slot]);
+    }
+
+    long firstNanos() {
+        return first > last ? Long.MAX_VALUE : ResultCodec.timestampNanos(find(first));
     }
 
     int fullBlocks() {

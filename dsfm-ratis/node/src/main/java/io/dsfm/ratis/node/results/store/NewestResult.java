@@ -1,7 +1,6 @@
 package io.dsfm.ratis.node.results.store;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,7 @@ public record NewestResult(long sequence, long index) {
 
     /** Returns the newest intact result in a directory, if any, without modifying the files. */
     public static Optional<NewestResult> in(Path directory) throws IOException {
-        List<Path> files = Files.isDirectory(directory) ? DiskLog.files(directory) : List.of();
+        List<Path> files = DiskLog.files(directory);
         for (int i = files.size() - 1; i >= 0; i--) {
             Optional<NewestResult> newest = ResultsEnd.of(files.get(i)).newest();
             if (newest.isPresent()) {

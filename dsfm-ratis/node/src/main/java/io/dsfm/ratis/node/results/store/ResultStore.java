@@ -3,8 +3,10 @@ package io.dsfm.ratis.node.results.store;
 import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -215,15 +217,49 @@ public final class ResultStore {
         if (sequence == last && hasLastChain) {
             return lastChain;
         }
-        if (sequence < oldest() || sequence > last) {
-            return null;
-        }
+        return sequence < oldest() || sequence > last ? null : field(sequence, ResultCodec::chainDigest);
+    }
+
+    private @Nullable Long field(long sequence, ToLongFunction<byte[]> field) {
         long[] found = new long[1];
         boolean isRead = read(sequence, record -> {
-            found[0] = ResultCodec.chainDigest(record);
+            found[0] = field.applyAsLong(record);
             return false;
         });
         return isRead ? found[0] : null;
+    }
+
+    /** Limits the log time that a new file may span. */
+    public void limitSpan(long nanos) {
+        onDisk(log -> log.spanNanos = nanos);
+    }
+
+    /** Drops the results before a log time, except those that share a file with a later one. */
+    public void dropBefore(long nanos, Path directory) {
+        while (memory.firstNanos() < nanos) {
+            memory.dropFirst();
+        }
+        while (disk != null && !disk.isEmpty()) {
+            long end = disk.lastOfFirstFile();
+            Long endNanos = field(end, ResultCodec::timestampNanos);
+            if (endNanos == null || endNanos >= nanos) {
+                return;
+            }
+            onDisk(log -> log.dropThrough(end));
+        }
+        try { // files from before a disk error, or before the disk limit became 0
+            for (Path file : DiskLog.files(directory)) {
+                if (file.toFile().lastModified() < nanos / 1_000_000) {
+                    Files.delete(file);
+                }
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot delete unused result files: {}", e.toString());
+        }
+    }
+
+    public long oldestNanosInMemory() {
+        return memory.firstNanos();
     }
 
     /** Writes buffered records to the operating system. */

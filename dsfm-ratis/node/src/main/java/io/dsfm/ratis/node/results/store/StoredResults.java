@@ -1,7 +1,9 @@
 package io.dsfm.ratis.node.results.store;
 
 import io.dsfm.ratis.node.results.store.ResultsEnd.Rest;
+import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,13 +18,22 @@ import java.util.List;
  */
 public record StoredResults(long oldestSequence, long newestSequence, List<Path> damaged) {
 
+    /** Returns the log time of the first result in a directory, or {@link Long#MAX_VALUE} if there is none. */
+    public static long oldestNanos(Path directory) throws IOException {
+        List<Path> files = DiskLog.files(directory);
+        try (InputStream in = files.isEmpty() ? InputStream.nullInputStream() : Files.newInputStream(files.get(0))) {
+            byte[] header = in.readNBytes(ResultCodec.HEADER_BYTES);
+            return header.length < ResultCodec.HEADER_BYTES ? Long.MAX_VALUE : ResultCodec.timestampNanos(header);
+        }
+    }
+
     /**
      * Reads all result files in a directory without modifying them.
      *
      * @param wasShutdownClean whether the node shut down cleanly; otherwise the newest file may end in a torn write
      */
     public static StoredResults in(Path directory, boolean wasShutdownClean) throws IOException {
-        List<Path> files = Files.isDirectory(directory) ? DiskLog.files(directory) : List.of();
+        List<Path> files = DiskLog.files(directory);
         List<Path> damaged = new ArrayList<>();
         long newest = 0;
         for (int i = 0; i < files.size(); i++) {

@@ -33,7 +33,7 @@ import org.slf4j.event.Level;
  * <p>A frozen view delays nothing, so it is written immediately. Otherwise the node {@linkplain #waitingIndex waits} until
  * the group's coordination tells it to {@link #pause} an instance or to {@link #fetch} another node's snapshot.
  *
- * <p>Threading: any thread; only {@link #close} blocks. Ratis's apply thread calls {@link #onCommitted}.
+ * <p>Threading: any thread; only {@link #close} and {@link #deleteBefore} block. Ratis's apply thread calls {@link #onCommitted}.
  */
 public final class Snapshots {
 
@@ -339,6 +339,19 @@ public final class Snapshots {
                 }
             } catch (IOException e) {
                 warning.log(LOG, Level.WARN, "not removed", "could not delete old snapshots: " + e);
+            }
+        }
+    }
+
+    /** Deletes the snapshots before the one at {@code index}, and the log that this one covers. */
+    public void deleteBefore(long index) throws IOException {
+        synchronized (directoryLock) {
+            long kept = SnapshotName.in(store.directory().snapshots()).stream()
+                    .filter(each -> each.index() >= index)
+                    .count();
+            if (!isClosed && kept > 0) {
+                store.prune((int) kept);
+                purge.accept(index);
             }
         }
     }

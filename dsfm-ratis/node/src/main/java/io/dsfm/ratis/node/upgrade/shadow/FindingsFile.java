@@ -7,6 +7,7 @@ import com.google.protobuf.StringValue;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.jar.ApplicationClassPath;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.proto.VersionComparison;
@@ -25,6 +26,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
@@ -149,6 +151,28 @@ final class FindingsFile {
             LOG.warn("the shadow's saved findings are damaged, starting over: file={}", directory.resolve(name));
         }
         return VersionComparison.getDefaultInstance();
+    }
+
+    /** Returns findings without the inputs and outputs that they quote. */
+    static VersionComparison countsOf(VersionComparison found) {
+        VersionComparison.Builder counts = found.toBuilder();
+        counts.getKindsBuilderList().forEach(kind -> kind.clearSamples().clearSmallest());
+        return counts.build();
+    }
+
+    /** Reduces the files of all shadows, including former ones, to {@link #countsOf}. */
+    static void keepOnlyCounts(Path directory) throws IOException {
+        for (Path file : FileTree.list(directory, "candidate-*")) {
+            ByteArrayOutputStream content = new ByteArrayOutputStream();
+            try (InputStream in = Files.newInputStream(file)) {
+                Objects.requireNonNullElse(StringValue.parseDelimitedFrom(in), StringValue.of(""))
+                        .writeDelimitedTo(content);
+                countsOf(VersionComparison.parseFrom(in)).writeTo(content);
+                DurableFile.write(directory, file.getFileName().toString(), content.toByteArray());
+            } catch (InvalidProtocolBufferException | NoSuchFileException e) {
+                Files.deleteIfExists(file);
+            }
+        }
     }
 
     /** Replaces the file atomically and durably. */

@@ -197,7 +197,7 @@ public final class ShadowAgent {
         }
         saved = found;
         try {
-            kept.write(found);
+            kept.write(config.snapshots().erasure() == null ? found : FindingsFile.countsOf(found));
         } catch (IOException e) {
             warning.log(LOG, Level.WARN, "not saved", "cannot save the shadow's findings: " + e);
         }

@@ -7,6 +7,8 @@ import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.CandidateStatus;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.InstanceStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -42,6 +44,13 @@ public final class Shadows {
      */
     public static Shadows start(
             NodeConfig config, List<Build> shadows, List<Build> installed, EntryFeed feed, SnapshotStore store) {
+        try {
+            if (config.snapshots().erasure() != null) {
+                FindingsFile.keepOnlyCounts(config.dataDirectory());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot erase the samples of earlier shadows", e);
+        }
         List<ShadowAgent> agents = shadows.stream()
                 .map(next -> new ShadowAgent(config, next, installed, feed, store))
                 .toList();

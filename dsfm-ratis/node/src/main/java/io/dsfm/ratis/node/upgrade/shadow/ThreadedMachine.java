@@ -195,11 +195,12 @@ final class ThreadedMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
-public void onHistoryLost(long idFloor) {
-call(timeout, Executors.callable(() -> machine().onHistoryLost(idFloor)));
-}
+    public void onHistoryLost(long idFloor) {
+        call(timeout, Executors.callable(() -> machine().onHistoryLost(idFloor)));
+    }
 
-@Override public boolean hasBackgroundWork() {
+    @Override
+    public boolean hasBackgroundWork() {
         return call(timeout, () -> machine().hasBackgroundWork());
     }
 

@@ -162,12 +162,13 @@ final class PairedMachine implements StateMachine {
     }
 
     @Override
-public void onHistoryLost(long idFloor) {
-first.onHistoryLost(idFloor);
-mirror("", null, false, (machine, buffer) -> machine.onHistoryLost(idFloor));
-}
+    public void onHistoryLost(long idFloor) {
+        first.onHistoryLost(idFloor);
+        mirror("", null, false, (machine, buffer) -> machine.onHistoryLost(idFloor));
+    }
 
-@Override public boolean hasBackgroundWork() {
+    @Override
+    public boolean hasBackgroundWork() {
         return first.hasBackgroundWork();
     }
 
