@@ -366,10 +366,8 @@ public record NodeConfig(
      *     the instance that was first most often in the last WINDOW inputs; {@code agree:N}: the first output that N
      *     instances agree on
      * @param dispute what to do on a divergence without a majority
-     * @param stall an instance is quarantined if its output is this much later than another instance's; 100 ms to 1 h,
-     *     default 10 s
-     * @param digestInterval the minimum number of inputs between two comparisons of the instances' states; 1 to
-     *     1,000,000,000, default 1,000
+     * @param stall an instance this much later than another one is quarantined; 100 ms to 1 h, default 10 s
+     * @param digestInterval the fewest inputs between two comparisons of the states; 1 to 1,000,000,000, default 1,000
      */
     public record Arbitration(String policy, Dispute dispute, Duration stall, int digestInterval) {
 
@@ -443,10 +441,8 @@ public record NodeConfig(
      * @param entryBytes the maximum bytes of inputs per log entry; {@code inputBytes} + 1 KiB to 32 MiB, default 1 MiB
      * @param entryInputs the maximum inputs per log entry; 1 to 16,384, default 2,048
      * @param entriesInFlight the maximum entries whose results are not yet released; 1 to 64, default 4
-     * @param pendingInputs the maximum inputs waiting to be batched into an entry; further requests are refused as
-     *     busy; 16 to 1,048,576, default 65,536
-     * @param queuedInputs the maximum inputs queued for one instance; beyond this the node pauses reading the log;
-     *     1,024 to 1,048,576, default 65,536
+     * @param pendingInputs the inputs that may wait for an entry before more are refused; 16 to 1,048,576, default 65,536
+     * @param queuedInputs the inputs queued for an instance before log reading pauses; 1,024 to 1,048,576, default 65,536
      * @param connections the maximum client connections; 1 to 100,000, default 10,000
      * @param connectionBytes the maximum bytes buffered for a slow client before it is disconnected; 64 KiB to 1 GiB,
      *     default 16 MiB. If all clients' buffers together exceed a quarter of the heap, clients that hold more than an
@@ -546,8 +542,7 @@ public record NodeConfig(
      * @param memoryBytes bytes kept in memory; 64 KiB to 64 GiB, default 32 MiB
      * @param diskResults results kept on disk, approximately; 16 to 10^15, default 10,000,000
      * @param diskBytes bytes kept on disk, approximately; 0 for none, or 1 MiB to 16 TiB, default 1 GiB
-     * @param stall a subscriber is disconnected if it reads nothing for this long while results are waiting; 100 ms to
-     *     1 h, default 10 s
+     * @param stall a subscriber that reads no waiting result for this long is disconnected; 100 ms to 1 h, default 10 s
      */
     public record Stream(int memoryResults, long memoryBytes, long diskResults, long diskBytes, Duration stall) {
 

@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,13 +131,8 @@ public final class KeyFile implements KeyStorage {
 
     private void closeHandles() {
         Handles open = handles;
-        try {
-            if (open != null) {
-                open.reading.close();
-                open.writing.close();
-            }
-        } catch (IOException e) {
-            LOG.warn("cannot close the file of idempotency keys: directory={}, {}", directory, e.toString());
+        if (open != null) {
+            CloseHelper.quietCloseAll(open.reading, open.writing); // the content is no longer needed
         }
     }
 

@@ -1,6 +1,4 @@
 package io.dsfm.ratis.node;
-import io.dsfm.ratis.config.NodeConfigWriter;
-import io.dsfm.ratis.config.NodeConfigReader;
 
 import static io.dsfm.ratis.node.LedgerMachine.input;
 import static io.dsfm.ratis.node.TestGroup.eventually;
@@ -13,6 +11,8 @@ import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.config.NodeConfig.Limits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
+import io.dsfm.ratis.config.NodeConfigReader;
+import io.dsfm.ratis.config.NodeConfigWriter;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.proto.CandidateStatus;
@@ -121,8 +121,8 @@ final class ShadowTest {
             }
             eventually("the rest is compared", () -> candidate(group).getCompared() == 5);
             assertThat(candidate(group).getUnintended()).isEqualTo(2);
-            assertThat(differences(group).getKinds(0).getSamplesCount()).isEqualTo(2); group.stop("n1");
-
+            assertThat(differences(group).getKinds(0).getSamplesCount()).isEqualTo(2);
+            group.stop("n1");
 
             LedgerRelease.make(directory.resolve("ledger-2.jar"), 2, "");
             group.start("n1");
@@ -133,15 +133,23 @@ final class ShadowTest {
     }
 
     @Test
-void erasureKeepsItsCountsButNotItsSamples() throws Exception { try (TestGroup group = group("wrong", false).start()) { try (GroupClient client = group.client(7)) { submit(client, "odd", 2); eventually("all is compared", () -> candidate(group).getCompared() == 2); } group.stop("n1");
+    void erasureKeepsItsCountsButNotItsSamples() throws Exception {
+        try (TestGroup group = group("wrong", false).start()) {
+            try (GroupClient client = group.client(7)) {
+                submit(client, "odd", 2);
+                eventually("all is compared", () -> candidate(group).getCompared() == 2);
+            }
+            group.stop("n1");
 
-String erasing = NodeConfigWriter.format(group.config("n1")) + "erasure: {max-age: 30d}\n";
-group.start("n1", NodeConfigReader.parse(erasing, directory.resolve("n1.yaml")));
-eventually("the counts are loaded", () -> candidate(group).getUnintended() == 2);
-assertThat(differences(group).getKinds(0).getSamplesCount()).isZero();
-} }
+            String erasing = NodeConfigWriter.format(group.config("n1")) + "erasure: {max-age: 30d}\n";
+            group.start("n1", NodeConfigReader.parse(erasing, directory.resolve("n1.yaml")));
+            eventually("the counts are loaded", () -> candidate(group).getUnintended() == 2);
+            assertThat(differences(group).getKinds(0).getSamplesCount()).isZero();
+        }
+    }
 
-@Test void oneThatRunsOutOfMemoryIsStartedAgainBehindTheInput() throws Exception {
+    @Test
+    void oneThatRunsOutOfMemoryIsStartedAgainBehindTheInput() throws Exception {
         try (TestGroup group = group("greedy", true).start();
                 GroupClient client = group.client()) {
             submit(client, "book", 10);

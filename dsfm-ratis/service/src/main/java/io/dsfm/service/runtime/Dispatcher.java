@@ -41,7 +41,7 @@ final class Dispatcher {
     final SystemTables system;
     private final Effects effects;
     private final CallContext context;
-    private final Failures failures;
+    final Failures failures;
     private final Overruns overruns;
     final Object service;
 
@@ -129,10 +129,6 @@ final class Dispatcher {
         }
         rows.commit();
         effects.publish(outputs);
-    }
-
-    byte[] query(String caller, ByteBuffer bytes) {
-        return query(caller, bytes, failures::logFailedQuery);
     }
 
     byte[] query(String caller, ByteBuffer bytes, BiConsumer<String, Throwable> onFailure) {

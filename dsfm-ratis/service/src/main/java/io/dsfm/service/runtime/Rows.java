@@ -182,10 +182,9 @@ final class Rows implements AutoCloseable {
     }
 
     private Store ownStore() {
-        return store != null ? store : reclaim();
-    }
-
-    private Store reclaim() {
+        if (store != null) {
+            return store;
+        }
         Store copy = stores.get();
         try {
             for (String name : rowCounts().keySet()) {

@@ -78,7 +78,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
 
     @Override
     public byte[] query(String caller, ByteBuffer query) {
-        return dispatcher.query(caller, query);
+        return dispatcher.query(caller, query, dispatcher.failures::logFailedQuery);
     }
 
     /** Answers a query, and passes a handler's unexpected exception to {@code onFailure} instead of logging it. */

@@ -25,13 +25,7 @@ final class StoreBridge {
         return function instanceof Exported exported ? (Store) exported.view : new Imported(function);
     }
 
-    private static final class Exported implements Function<@Nullable Object[], @Nullable Object> {
-
-        private final View view;
-
-        Exported(View view) {
-            this.view = view;
-        }
+    private record Exported(View view) implements Function<@Nullable Object[], @Nullable Object> {
 
         @Override
         public @Nullable Object apply(@Nullable Object[] call) {

@@ -86,7 +86,7 @@ public final class Eraser {
     private void renewSnapshots(long nowNanos, long stepNanos) throws IOException {
         long keptIndex = 0;
         boolean hasRecent = false;
-        for (SnapshotName each : SnapshotName.in(data.store().directory().snapshots())) { // newest first
+        for (SnapshotName each : data.store().list()) { // newest first
             long ageNanos = nowNanos
                     - SnapshotFile.timestampOf(each.file(), data.store().identity());
             hasRecent |= ageNanos < 2 * stepNanos;

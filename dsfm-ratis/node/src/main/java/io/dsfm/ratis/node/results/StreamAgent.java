@@ -359,17 +359,13 @@ public final class StreamAgent implements Runnable {
     }
 
     private void onStored(long sequence, ResultStore.Appended appended) {
-        switch (appended) {
-            case NEXT, KNOWN -> {
-                // the normal case
-            }
-            case AFTER_GAP -> {
-                gaps.incrementAndGet();
-                LOG.warn(
-                        "gap in the result stream because the disk or CPU did not keep up, discarding earlier results: sequence={}",
-                        sequence);
-            }
-            case CONTRADICTED -> discard(sequence, "this node sent results that differ from its re-execution");
+        if (appended == ResultStore.Appended.AFTER_GAP) {
+            gaps.incrementAndGet();
+            LOG.warn(
+                    "gap in the result stream because the disk or CPU did not keep up, discarding earlier results: sequence={}",
+                    sequence);
+        } else if (appended == ResultStore.Appended.CONTRADICTED) {
+            discard(sequence, "this node sent results that differ from its re-execution");
         }
     }
 
@@ -400,12 +396,10 @@ public final class StreamAgent implements Runnable {
             if (subscriptions.isEmpty()) {
                 return true; // all subscriptions have been ended
             }
-            switch (subscription.serve(store, nowNanos)) {
-                case IDLE -> {
-                    // wait for more results or credit
-                }
-                case BUSY -> isBusy = true;
-                case ENDED -> subscriptions.remove(subscription);
+            Subscription.Served served = subscription.serve(store, nowNanos);
+            isBusy |= served == Subscription.Served.BUSY;
+            if (served == Subscription.Served.ENDED) {
+                subscriptions.remove(subscription);
             }
         }
         return isBusy;

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 
 /**
@@ -98,14 +99,9 @@ public final class SnapshotFile {
         }
         CRC32C crc = new CRC32C();
         try (InputStream stream = open(file)) {
-            byte[] buffer = new byte[BUFFER_BYTES];
-            for (long left = contentBytes; left > 0; ) {
-                int read = stream.read(buffer, 0, (int) Math.min(left, buffer.length));
-                if (read < 0) {
-                    throw new IOException("truncated while being read");
-                }
-                crc.update(buffer, 0, read);
-                left -= read;
+            InputStream content = new CheckedInputStream(new Bounded(stream, contentBytes), crc);
+            if (content.transferTo(OutputStream.nullOutputStream()) < contentBytes) {
+                throw new IOException("truncated while being read");
             }
             DataInputStream trailer = new DataInputStream(stream);
             long writtenBytes = trailer.readLong();
@@ -143,14 +139,12 @@ public final class SnapshotFile {
     /** Returns a snapshot's log time without verifying the file, or 0 if its header is damaged. */
     public static long timestampOf(Path file, Identity identity) throws IOException {
         long[] nanos = {0};
-        try (InputStream stream = new BufferedInputStream(Files.newInputStream(file))) {
-            if (looksIntact(file, identity)) {
-                readVerified(
-                        stream,
-                        Files.size(file),
-                        identity,
-                        (version, in) -> nanos[0] = SnapshotHeader.readFrom(in).timestampNanos());
-            }
+        Reader header = (version, in) -> nanos[0] = SnapshotHeader.readFrom(in).timestampNanos();
+        InputStream stream = new BufferedInputStream(Files.newInputStream(file));
+        try (stream) {
+            readVerified(stream, Long.MAX_VALUE, identity, header);
+        } catch (IOException e) {
+            return 0;
         }
         return nanos[0];
     }
@@ -197,12 +191,7 @@ public final class SnapshotFile {
 
         @Override
         public int read() throws IOException {
-            if (left <= 0) {
-                return -1;
-            }
-            int value = super.read();
-            left--;
-            return value;
+            return left-- > 0 ? super.read() : -1;
         }
 
         @Override

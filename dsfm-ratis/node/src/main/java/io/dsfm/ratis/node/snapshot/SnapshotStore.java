@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.disk.DeferredDeletion;
 import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.raft.segment.SegmentName;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,9 +50,6 @@ public final class SnapshotStore {
 
     /** A complete snapshot in a temporary file. */
     public record Temporary(Path file, SnapshotName stored) {}
-
-    /** An fsynced temporary snapshot, with its checksum. */
-    public record Sealed(Temporary temporary, SnapshotHandle handle) {}
 
     public SnapshotStore(RaftDirectory directory, SnapshotFile.Identity identity) {
         this.directory = directory;
@@ -178,29 +175,17 @@ public final class SnapshotStore {
         }
     }
 
-    /** Fsyncs and checksums a temporary snapshot, which can take seconds. Deletes the file on failure. */
-    public Sealed seal(Temporary written) throws IOException {
-        try {
-            DurableFile.force(written.file());
-            return new Sealed(written, SnapshotHandle.of(written.stored(), written.file()));
-        } catch (IOException e) {
-            discard(written);
-            throw e;
-        }
+    /** Fsyncs and checksums a temporary snapshot, which can take seconds. */
+    public SnapshotHandle seal(Temporary written) throws IOException {
+        DurableFile.force(written.file());
+        return SnapshotHandle.of(written.stored(), written.file());
     }
 
     /** Renames a sealed snapshot into place. */
-    public SnapshotName publish(Sealed sealed) throws IOException {
-        Temporary written = sealed.temporary();
+    public SnapshotName publish(Temporary written, SnapshotHandle handle) throws IOException {
         SnapshotName stored = written.stored();
-        SnapshotHandle handle = sealed.handle();
-        try {
-            handle.saveChecksum();
-            Files.move(written.file(), stored.file(), StandardCopyOption.ATOMIC_MOVE);
-        } catch (IOException e) {
-            discard(written);
-            throw e;
-        }
+        handle.saveChecksum();
+        Files.move(written.file(), stored.file(), StandardCopyOption.ATOMIC_MOVE);
         DurableFile.force(directory.snapshots());
         synchronized (this) {
             if (latestIndex() <= stored.index()) {
@@ -230,22 +215,16 @@ public final class SnapshotStore {
         return null;
     }
 
-    /**
-     * Deletes all but the newest {@code kept} snapshots.
-     *
-     * @return the index of the oldest remaining snapshot, through which the log may be purged; -1 if there are fewer
-     *     than {@code kept}
-     */
-    public long prune(int kept) throws IOException {
-        List<SnapshotName> all = list();
-        for (SnapshotName old : all.subList(Math.min(kept, all.size()), all.size())) {
+    /** Deletes the snapshots below an index. */
+    public void deleteBefore(long index) throws IOException {
+        for (SnapshotName old :
+                list().stream().filter(each -> each.index() < index).toList()) {
             // Deferred, so that the disk does not free the snapshot and the purged log at the same moment.
             try (DeferredDeletion held = DeferredDeletion.ofSnapshot(old.file())) {
                 Files.deleteIfExists(old.file());
             }
             Files.deleteIfExists(old.checksumFile());
         }
-        return all.size() < kept ? -1 : all.get(kept - 1).index();
     }
 
     /**
@@ -301,20 +280,19 @@ public final class SnapshotStore {
 
     /** Lists the snapshots under a group's directory that were renamed as damaged. */
     public static List<Path> findSetAside(RaftDirectory group) {
-        List<Path> found = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(group.snapshots(), "*" + DAMAGED_SUFFIX)) {
-            files.forEach(found::add);
+        try {
+            return FileTree.list(group.snapshots(), "*" + DAMAGED_SUFFIX);
         } catch (IOException | DirectoryIteratorException e) {
             return List.of(); // the directory may not exist yet
         }
-        return found;
     }
 
     public List<Path> files() throws IOException {
         return list().stream().map(SnapshotName::file).toList();
     }
 
-    private List<SnapshotName> list() throws IOException {
+    /** Lists the snapshots, newest first. */
+    public List<SnapshotName> list() throws IOException {
         return SnapshotName.in(directory.snapshots());
     }
 }

@@ -3,12 +3,9 @@ package io.dsfm.ratis.node.results.store;
 import io.dsfm.ratis.stream.ResultCodec;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -36,9 +33,6 @@ final class DiskLog {
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
 
     private final ByteBuffer chunk = Segment.newChunk();
-
-    private long sizeBytes;
-    private long results;
 
     /** The most log time that a segment may span, and the time at which the newest one starts. */
     long spanNanos = Long.MAX_VALUE;
@@ -77,40 +71,21 @@ final class DiskLog {
      */
     private void load(List<Path> files) throws IOException {
         Segment newest = Segment.resume(files.get(files.size() - 1));
-        if (newest.results() == 0) {
-            newest.delete();
-        } else {
-            add(newest);
-        }
-        long next = newest.firstSequence();
+        segments.add(newest);
         for (int i = files.size() - 2; i >= 0; i--) {
-            Segment older = Segment.found(files.get(i), next - 1);
-            segments.addFirst(older);
-            count(older, 1);
-            next = older.firstSequence();
+            segments.addFirst(Segment.found(files.get(i), first() - 1));
         }
-        if (newest.results() == 0 && !segments.isEmpty()) {
-            // The newest file had no complete record and was deleted, so continue writing the previous one.
-            Segment previous = segments.removeLast();
-            count(previous, -1);
-            add(Segment.resume(previous.file()));
+        if (newest.results() == 0) { // it has no complete record, so continue writing the previous file
+            segments.removeLast().delete();
+            if (!segments.isEmpty()) {
+                segments.add(Segment.resume(segments.removeLast().file()));
+            }
         }
     }
 
-    private void add(Segment segment) {
-        segments.addLast(segment);
-        count(segment, 1);
-    }
-
-    private void count(Segment segment, int sign) {
-        sizeBytes += sign * segment.sizeBytes();
-        results += sign * segment.results();
-    }
-
-    private void deleteOldest() throws IOException {
-        Segment oldest = segments.removeFirst();
-        count(oldest, -1);
-        oldest.delete();
+    private boolean exceedsLimits() {
+        return segments.stream().mapToLong(Segment::sizeBytes).sum() > limits.diskBytes()
+                || last() - first() + 1 > limits.diskResults();
     }
 
     boolean isEmpty() {
@@ -143,8 +118,7 @@ final class DiskLog {
             newest = startSegment(sequence);
         }
         newest.onAppended(sequence, length);
-        sizeBytes += length;
-        results++;
+
         if (buffer.remaining() < length) {
             flush();
         }
@@ -158,20 +132,12 @@ final class DiskLog {
     private Segment startSegment(long sequence) throws IOException {
         flush();
         sealer.check();
-        sealNewest();
-        add(Segment.create(directory, sequence));
-        while (segments.size() > 1 && (sizeBytes > limits.diskBytes() || results > limits.diskResults())) {
-            deleteOldest();
+        segments.forEach(segment -> segment.seal(sealer));
+        segments.add(Segment.create(directory, sequence));
+        while (segments.size() > 1 && exceedsLimits()) {
+            segments.removeFirst().delete();
         }
         return segments.getLast();
-    }
-
-    private void sealNewest() {
-        Segment newest = segments.peekLast();
-        FileChannel written = newest == null ? null : newest.seal();
-        if (written != null) {
-            sealer.seal(written);
-        }
     }
 
     /** Writes buffered records to the operating system, so that they survive a process crash. */
@@ -202,19 +168,14 @@ final class DiskLog {
             if (segments.size() == 1) {
                 buffer.clear();
             }
-            deleteOldest();
+            segments.removeFirst().delete();
         }
     }
 
     void clear() throws IOException {
         buffer.clear();
-        List<Segment> all = new ArrayList<>(segments);
-        Collections.reverse(all); // newest first, so that an interruption leaves no gap
-        segments.clear();
-        sizeBytes = 0;
-        results = 0;
-        for (Segment segment : all) {
-            segment.delete();
+        while (!segments.isEmpty()) {
+            segments.removeLast().delete(); // newest first, so that an interruption leaves no gap
         }
         for (Path file : files(directory)) {
             Files.delete(file);
@@ -230,7 +191,7 @@ final class DiskLog {
     /** Flushes, fsyncs and closes the files. */
     void close() throws IOException {
         flush();
-        sealNewest();
+        segments.forEach(segment -> segment.seal(sealer));
         segments.forEach(Segment::abandon);
         sealer.close();
     }

@@ -111,21 +111,18 @@ public final class ResultStore {
     public Appended append(byte[] record, int length) {
         long sequence = ResultCodec.sequence(record);
         long chain = ResultCodec.chainDigest(record);
-        if (sequence < last) {
+        if (sequence < last || sequence == last && (!hasLastChain || chain == lastChain)) {
             return Appended.KNOWN;
         }
         if (sequence == last) {
-            if (!hasLastChain || chain == lastChain) {
-                return Appended.KNOWN;
-            }
-            reset(last);
+            discard(last);
             lastChain = chain;
             hasLastChain = true;
             return Appended.CONTRADICTED;
         }
         boolean isNext = sequence == last + 1;
         if (!isNext) {
-            reset(sequence - 1);
+            discard(sequence - 1);
         }
         last = sequence;
         lastChain = chain;
@@ -148,15 +145,11 @@ public final class ResultStore {
      */
     public boolean discard(long sequence) {
         boolean wasEmpty = oldest() > last;
-        reset(sequence);
-        return !wasEmpty;
-    }
-
-    private void reset(long sequence) {
         last = sequence;
         hasLastChain = false;
         memory.restart(sequence);
         onDisk(DiskLog::clear);
+        return !wasEmpty;
     }
 
     /** Whether {@link #append} needs the record with this sequence. If not, the caller can skip encoding it. */
@@ -200,14 +193,12 @@ public final class ResultStore {
             return true;
         } catch (IOException e) {
             LOG.warn("discarding unreadable results: through={}, {}", from, e.toString());
-            try {
-                open.dropThrough(from);
-                if (open.isEmpty() || open.last() < last) {
-                    open.clear();
+            onDisk(log -> {
+                log.dropThrough(from);
+                if (log.isEmpty() || log.last() < last) {
+                    log.clear();
                 }
-            } catch (IOException another) {
-                abandonDisk(another);
-            }
+            });
             return false;
         }
     }

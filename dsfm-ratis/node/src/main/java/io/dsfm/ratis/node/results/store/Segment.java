@@ -14,10 +14,9 @@ import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.agrona.CloseHelper;
 import org.agrona.collections.LongArrayList;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One file of consecutive result records, named after its first sequence.
@@ -30,7 +29,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Segment {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Segment.class);
     private static final Pattern NAME = Pattern.compile("([0-9]{19})\\.results");
     private static final int INDEX_INTERVAL = 64;
     private static final int CHUNK_BYTES = 256 << 10;
@@ -111,15 +109,12 @@ final class Segment {
         sizeBytes += recordBytes;
     }
 
-    /**
-     * Ends writing. Returns the channel for the caller to fsync and close, or null if the file was not open for
-     * writing.
-     */
-    @Nullable
-    FileChannel seal() {
-        FileChannel open = channel;
-        channel = null;
-        return open;
+    /** Ends writing, and has the file fsynced and closed. */
+    void seal(Sealer sealer) {
+        if (channel != null) {
+            sealer.seal(channel);
+            channel = null;
+        }
     }
 
     /**
@@ -217,28 +212,14 @@ final class Segment {
 
     /** Closes the file, ignoring errors. */
     void abandon() {
-        try {
-            close();
-        } catch (IOException e) {
-            LOG.debug("cannot close result file: file={}, {}", file, e.toString());
-        }
+        CloseHelper.quietCloseAll(channel, reading);
+        channel = null;
+        reading = null;
     }
 
     void delete() throws IOException {
-        close();
+        abandon();
         Files.deleteIfExists(file);
-    }
-
-    private void close() throws IOException {
-        FileChannel written = channel;
-        FileChannel read = reading;
-        channel = null;
-        reading = null;
-        try (written) {
-            if (read != null) {
-                read.close();
-            }
-        }
     }
 
     Path file() {

@@ -15,6 +15,7 @@ import io.dsfm.ratis.node.snapshot.SnapshotSource;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.snapshot.WriteControl;
 import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.raft.storage.SnapshotHandle;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -329,9 +330,9 @@ final class SnapshotJob {
     }
 
     /** Fsyncs the file, and waits until it may be published. */
-    SnapshotStore.Sealed seal(Draft draft) throws IOException {
+    SnapshotHandle seal(Draft draft) throws IOException {
         progress = () -> working("syncing and checksumming the snapshot");
-        SnapshotStore.Sealed sealed = store.seal(draft.file());
+        SnapshotHandle sealed = store.seal(draft.file());
         awaitCommitted(draft);
         progress = () -> working("compacting the log");
         return sealed;

@@ -306,12 +306,12 @@ public final class Snapshots {
         Taken taken;
         try {
             beforeSeal.run();
-            SnapshotStore.Sealed sealed = running.seal(draft);
+            var sealed = running.seal(draft);
             synchronized (directoryLock) {
                 if (isClosed) {
                     throw new SnapshotJob.ObsoleteException("the node is shutting down");
                 }
-                SnapshotName stored = store.publish(sealed);
+                SnapshotName stored = store.publish(draft.file(), sealed);
                 version.update();
                 taken = new Taken(stored, draft.sequence(), Files.size(stored.file()));
             }
@@ -331,26 +331,21 @@ public final class Snapshots {
     }
 
     private void compact() {
-        synchronized (directoryLock) {
-            try {
-                long obsoleteIndex = isClosed ? NONE : store.prune(policy.kept());
-                if (obsoleteIndex > 0) {
-                    purge.accept(obsoleteIndex);
-                }
-            } catch (IOException e) {
-                warning.log(LOG, Level.WARN, "not removed", "could not delete old snapshots: " + e);
+        try {
+            List<SnapshotName> all = store.list();
+            if (all.size() >= policy.kept()) {
+                deleteBefore(all.get(policy.kept() - 1).index());
             }
+        } catch (IOException e) {
+            warning.log(LOG, Level.WARN, "not removed", "could not delete old snapshots: " + e);
         }
     }
 
     /** Deletes the snapshots before the one at {@code index}, and the log that this one covers. */
     public void deleteBefore(long index) throws IOException {
         synchronized (directoryLock) {
-            long kept = SnapshotName.in(store.directory().snapshots()).stream()
-                    .filter(each -> each.index() >= index)
-                    .count();
-            if (!isClosed && kept > 0) {
-                store.prune((int) kept);
+            if (!isClosed) {
+                store.deleteBefore(index);
                 purge.accept(index);
             }
         }

@@ -13,9 +13,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves chunks of this node's snapshots to a {@link SnapshotFetch}. The file stays open between chunks, so a transfer
@@ -27,7 +26,6 @@ final class SnapshotServer implements AutoCloseable {
 
     static final int CHUNK_BYTES_MAX = 256 << 10;
 
-    private static final Logger LOG = LoggerFactory.getLogger(SnapshotServer.class);
     /** A transfer that is abandoned keeps its file for this long. */
     private static final long IDLE_SECONDS = 30;
 
@@ -94,13 +92,7 @@ final class SnapshotServer implements AutoCloseable {
     }
 
     private synchronized void closeFile() {
-        try {
-            if (file != null) {
-                file.close();
-            }
-        } catch (IOException e) {
-            LOG.debug("could not close a snapshot file", e);
-        }
+        CloseHelper.quietClose(file); // it was only read
         file = null;
     }
 

@@ -54,25 +54,28 @@ final class ResultStoreTest {
     }
 
     @Test
-void dropsOldResultsButNoYoungerOneAndContinuesWhenEmpty() throws IOException {
-ResultStore store = open(new StoreLimits(16, 1 << 20, 1 << 20, 1 << 20));
-store.limitSpan(nanosOf(10) - nanosOf(1));
-fill(store, 1, 100);
-store.dropBefore(nanosOf(55), directory);
-assertThat(store.oldest()).isEqualTo(51);
-assertThat(StoredResults.oldestNanos(directory)).isEqualTo(nanosOf(51));
-assertAllThere(store);
+    void dropsOldResultsButNoYoungerOneAndContinuesWhenEmpty() throws IOException {
+        ResultStore store = open(new StoreLimits(16, 1 << 20, 1 << 20, 1 << 20));
+        store.limitSpan(nanosOf(10) - nanosOf(1));
+        fill(store, 1, 100);
+        store.dropBefore(nanosOf(55), directory);
+        assertThat(store.oldest()).isEqualTo(51);
+        assertThat(StoredResults.oldestNanos(directory)).isEqualTo(nanosOf(51));
+        assertAllThere(store);
 
-store.dropBefore(nanosOf(101), directory);
-assertThat(directory).isEmptyDirectory();
-assertThat(store.oldest()).isEqualTo(101);
-fill(store, 101, 102);
-reopened(store, SMALL);
-}
+        store.dropBefore(nanosOf(101), directory);
+        assertThat(directory).isEmptyDirectory();
+        assertThat(store.oldest()).isEqualTo(101);
+        fill(store, 101, 102);
+        reopened(store, SMALL);
+    }
 
-private static long nanosOf(long sequence) { return ResultCodec.timestampNanos(Records.record(sequence, 10, HISTORY)); }
+    private static long nanosOf(long sequence) {
+        return ResultCodec.timestampNanos(Records.record(sequence, 10, HISTORY));
+    }
 
-@Test void withoutADiskItKeepsWhatFitsIntoMemory() throws IOException {
+    @Test
+    void withoutADiskItKeepsWhatFitsIntoMemory() throws IOException {
         ResultStore byCount = open(new StoreLimits(20, 1 << 20, 160, 0));
         fill(byCount, 1, 100);
         assertThat(byCount.oldest()).isEqualTo(81);
