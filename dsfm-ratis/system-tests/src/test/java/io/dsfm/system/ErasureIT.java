@@ -55,7 +55,11 @@ final class ErasureIT {
                 project.kill(leader);
                 project.start(leader);
 
-                project.await("the address is gone", () -> holders().isEmpty());
+                try {
+                    project.await("the address is gone", () -> holders().isEmpty());
+                } catch (AssertionError e) {
+                    throw new AssertionError("still in " + holders(), e);
+                }
                 System.out.println("erased after " + (System.nanoTime() - deletedNanos) / 1_000_000 + " ms");
                 assertThat(project.shell("./dsfm status --deadline 2m --config n1.yaml")
                                 .finish())

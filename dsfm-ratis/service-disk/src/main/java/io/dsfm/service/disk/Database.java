@@ -7,13 +7,17 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.AbstractNativeReference;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -50,7 +54,6 @@ final class Database {
     final WriteOptions writeOptions;
     final RocksDB rocks;
     private final CompactionMonitor monitor;
-    private final PeriodicCompaction compaction;
 
     private Database(ScratchDirectory directory, DiskSettings settings) throws RocksDBException {
         this.directory = directory;
@@ -65,9 +68,26 @@ final class Database {
         }
         monitor = new CompactionMonitor(rocks, directory.path());
         monitor.start();
-        compaction = new PeriodicCompaction(rocks, writeOptions);
         if (settings.maxAgeSeconds() > 0) {
-            compaction.start(settings.maxAgeSeconds() * 1_000 / 4);
+            Thread thread = new Thread(() -> compactEvery(settings.maxAgeSeconds() * 1_000 / 4), "dsfm-disk-erasure");
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    /** Rewrites all files, to erase deleted rows even while nothing is written. */
+    private synchronized void compactEvery(long pauseMillis) {
+        while (references.get() > 0) {
+            try (CompactRangeOptions all = new CompactRangeOptions()) {
+                all.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+                wait(pauseMillis);
+                if (references.get() > 0) {
+                    rocks.put(writeOptions, new byte[0], new byte[0]); // in no table; its flush renews the manifest
+                    rocks.compactRange(null, null, null, all);
+                }
+            } catch (RocksDBException | InterruptedException e) {
+                LOG.debug("compaction aborted", e); // the monitor reports failures
+            }
         }
     }
 
@@ -91,7 +111,10 @@ final class Database {
                 .setPartitionFilters(true)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true);
-        Options options = own(new Options())
+        Properties fixedManifestSize = new Properties(); // the Java API has no setter for this
+        fixedManifestSize.setProperty("max_manifest_space_amp_pct", "0");
+        DBOptions base = own(isErasing ? DBOptions.getDBOptionsFromProps(fixedManifestSize) : new DBOptions());
+        Options options = own(new Options(base, own(new ColumnFamilyOptions())))
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(tables)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -152,7 +175,10 @@ final class Database {
     void release() {
         if (references.decrementAndGet() == 0) {
             monitor.close();
-            compaction.close();
+            rocks.cancelAllBackgroundWork(false);
+            synchronized (this) { // waits for the cancelled compaction
+                notifyAll();
+            }
             closeNatives();
             directory.close();
         }
