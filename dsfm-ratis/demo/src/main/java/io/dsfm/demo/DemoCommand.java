@@ -220,6 +220,12 @@ final class DemoCommand implements Callable<Integer> {
                         "Under load, run the engine's next version as a shadow, find its bug, roll out the fix, activate it, and then kill the leader.")
         private boolean isUpgrade;
 
+        @Option(
+                names = "--history",
+                description =
+                        "Archive a ledger with a rounding bug, restore it to before the bad call, and list the accounts that the bug changed.")
+        private boolean isHistory;
+
         DemoReport run(DemoContext context) throws IOException, InterruptedException, CommandException {
             if (isPoison) {
                 DemoReport variants = FaultDrill.run(context, List.of(InjectedFault.values()));
@@ -318,6 +324,11 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private void requireDrillOptions() {
+        if (drill.isHistory
+                && spec.commandLine().getParseResult().matchedOptions().stream()
+                        .anyMatch(option -> !option.longestName().matches("--(history|seed|keep|verbose)"))) {
+            throw new IllegalArgumentException("--history can be combined only with --seed and --keep");
+        }
         for (String option : NOT_WITH_DRILL) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new IllegalArgumentException(option + " cannot be combined with " + DRILLS
@@ -333,6 +344,11 @@ final class DemoCommand implements Callable<Integer> {
     private ExitCode run(DemoContext context, DemoFlow orderFlow, WorkDirectory work)
             throws IOException, InterruptedException, CommandException {
         try {
+            if (drill != null && drill.isHistory) {
+                new HistoryDrill(work.directory(), seed, Terminal.output()).run();
+                work.discard();
+                return ExitCode.OK;
+            }
             Demo.ReportListener staying = (cluster, finished) -> {
                 publish(finished);
                 stayUp(cluster, context.progress());

@@ -9,10 +9,13 @@ import io.dsfm.ratis.bench.InputFlow;
 import io.dsfm.ratis.bench.PlainDrills;
 import io.dsfm.ratis.bench.Subject;
 import io.dsfm.ratis.cli.CommandException;
+import io.dsfm.ratis.cluster.ClusterOptions;
+import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
+import io.dsfm.service.Service;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +59,16 @@ record DemoContext(DemoOptions options, Path directory, Supplier<StateMachine> m
     /** Three nodes that all run one variant. */
     static List<List<String>> onThreeNodes(String variant) {
         return Collections.nCopies(3, List.of(variant));
+    }
+
+    /** Three nodes that run a service from its jar. */
+    static ClusterOptions service(Class<?> service, Path directory) throws IOException {
+        String application = service.getAnnotation(Service.class).application();
+        Path jar =
+                EngineJar.writeService(directory.resolve(application + ".jar").toAbsolutePath(), service);
+        var instances = List.of(InstanceProfile.of("heap").from(jar));
+        return ClusterOptions.of(application, directory, onThreeNodes("heap"))
+                .withConfiguration(config -> config.withInstances(instances));
     }
 
     /** Plain Ratis with the faulty engine on every node. */

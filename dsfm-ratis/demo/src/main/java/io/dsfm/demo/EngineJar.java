@@ -1,7 +1,11 @@
 package io.dsfm.demo;
 
+import com.google.gson.Gson;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.JsonFormat;
 import io.dsfm.demo.drill.FaultyEngine;
 import io.dsfm.sample.matching.MatchingApplication;
+import io.dsfm.service.Service;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -10,7 +14,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -35,11 +38,11 @@ public final class EngineJar {
         return jar;
     }
 
-    /** Writes a service's package, with a manifest that refers to the jars of the given library classes. */
-    static Path writeService(Path jar, Class<?> service, List<Class<?>> libraries) throws IOException {
+    /** Writes a service's package, with a manifest that refers to the jars of its libraries. */
+    static Path writeService(Path jar, Class<?> service) throws IOException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        String classPath = libraries.stream()
+        String classPath = Stream.of(Service.class, Message.class, JsonFormat.class, Gson.class)
                 .map(type ->
                         type.getProtectionDomain().getCodeSource().getLocation().toString())
                 .collect(Collectors.joining(" "));

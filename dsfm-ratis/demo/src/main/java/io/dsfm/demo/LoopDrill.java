@@ -1,8 +1,5 @@
 package io.dsfm.demo;
 
-import com.google.gson.Gson;
-import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
 import io.dsfm.demo.report.DemoReport;
 import io.dsfm.demo.tally.Amount;
 import io.dsfm.demo.tally.Tally;
@@ -11,9 +8,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.LocalCluster;
-import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.service.Code;
-import io.dsfm.service.Service;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import java.io.IOException;
@@ -56,13 +51,7 @@ final class LoopDrill {
         context.progress()
                 .event("starting a service with one implementation, whose handler loops on a negative amount");
         Path directory = Files.createDirectories(context.directory().resolve("service"));
-        Path jar = EngineJar.writeService(
-                directory.resolve("tally.jar"),
-                Tally.class,
-                List.of(Service.class, Message.class, JsonFormat.class, Gson.class));
-        ClusterOptions options = ClusterOptions.of(Tally.APPLICATION, directory, DemoContext.onThreeNodes("heap"))
-                .withConfiguration(config ->
-                        config.withInstances(List.of(InstanceProfile.of("heap").from(jar))));
+        ClusterOptions options = DemoContext.service(Tally.class, directory);
         LoopDrill drill = new LoopDrill();
         try (LocalCluster cluster = LocalCluster.start(options);
                 GroupClient client = GroupClient.connect(

@@ -17,6 +17,8 @@ final class BuiltInCommands {
         BY_NAME.put("query", QueryCommand.class);
         BY_NAME.put("tail", TailCommand.class);
         BY_NAME.put("table", TableCommand.class);
+        BY_NAME.put("history", HistoryCommand.class);
+        BY_NAME.put("impact", ImpactCommand.class);
         BY_NAME.put("status", StatusCommand.class);
         BY_NAME.put("differences", DifferencesCommand.class);
         BY_NAME.put("activate", ActivateCommand.class);

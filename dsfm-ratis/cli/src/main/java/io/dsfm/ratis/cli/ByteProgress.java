@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Prints a byte count every few seconds during a long transfer.
@@ -33,10 +34,15 @@ final class ByteProgress {
 
     void add(long more) {
         bytes += more;
+        show(() -> String.format(Locale.ROOT, "%,.0f MB %s", bytes / MEGABYTE, done));
+    }
+
+    /** Prints a line, if one is due. */
+    void show(Supplier<String> line) {
         long now = nanoClock.getAsLong();
         if (now - shownNanos > SHOWN_NANOS) {
             shownNanos = now;
-            err.printf(Locale.ROOT, "%,.0f MB %s%n", bytes / MEGABYTE, done);
+            err.println(line.get());
         }
     }
 

@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.host.JvmFlags;
 import io.dsfm.ratis.jar.ApplicationClassPath;
+import io.dsfm.ratis.node.backup.RestorePoint;
 import io.dsfm.ratis.wire.AddressCache;
 import java.io.InputStream;
 import java.nio.file.InvalidPathException;
@@ -93,6 +94,7 @@ public final class Dsfm implements Runnable {
         }
         describeExitCodes(commandLine);
         return commandLine
+                .registerConverter(RestorePoint.class, text -> new MomentConverter().convert(text))
                 .registerConverter(Path.class, Dsfm::parsePath)
                 .registerConverter(HostPort.class, GroupOptions::parseAddress)
                 .setExecutionStrategy(dsfm::execute)

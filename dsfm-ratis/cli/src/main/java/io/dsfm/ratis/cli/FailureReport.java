@@ -99,6 +99,7 @@ final class FailureReport {
         if (failure instanceof ReplayException replay) {
             return switch (replay.kind()) {
                 case NOT_FOUND -> ExitCode.FAILED;
+                case DIFFERENCE -> ExitCode.DIVERGENCE;
                 case STATE_MACHINE -> ExitCode.INTERNAL;
             };
         }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.statemachine.TextFormat;
+import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.Map;
@@ -26,6 +28,21 @@ record OutputJson(TextFormat format) {
         node.put("reply", format.formatReply(ByteBuffer.wrap(reply)))
                 .put("replyHex", HexFormat.of().formatHex(reply));
         putFields(node, "replyFields", format.replyFields(ByteBuffer.wrap(reply)));
+    }
+
+    void putOutput(ObjectNode node, Given output) {
+        putReply(node, output.reply());
+        ArrayNode events = node.putArray("events");
+        output.events().forEach(event -> addEvent(events, event.type(), event.bytes()));
+        ArrayNode timers = node.putArray("timers");
+        for (TimerChange timer : output.timers()) {
+            ObjectNode change = timers.addObject().put("timerId", timer.timerId());
+            if (timer.isScheduled()) {
+                change.put("deadlineNanos", timer.deadlineNanos());
+            } else {
+                change.put("cancelled", true);
+            }
+        }
     }
 
     void putAnswer(ObjectNode node, byte[] answer) {

@@ -2,7 +2,6 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.cli.ReplayVariants.Named;
 import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.core.Outcome;
@@ -12,6 +11,7 @@ import io.dsfm.ratis.node.upgrade.version.Builds;
 import io.dsfm.ratis.node.upgrade.version.ComparedVersions;
 import io.dsfm.ratis.preflight.VariantCheck;
 import io.dsfm.ratis.proto.VersionComparison;
+import io.dsfm.ratis.replay.HistoryReplay;
 import io.dsfm.ratis.replay.Replay;
 import io.dsfm.ratis.replay.ReplayEnd;
 import io.dsfm.ratis.replay.ReplayListener;
@@ -29,6 +29,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -49,9 +50,6 @@ import picocli.CommandLine.TypeConversionException;
         })
 final class ReplayCommand extends DsfmCommand {
 
-    /** The highest output limit that a node's configuration allows. */
-    private static final int OUTPUT_BYTES_MAX = 16 << 20;
-
     @ArgGroup(multiplicity = "1")
     private Source source;
 
@@ -64,10 +62,10 @@ final class ReplayCommand extends DsfmCommand {
             converter = FromConverter.class,
             description =
                     "Report inputs from sequence S, starting at an earlier snapshot. 'first' starts at the oldest retained state (default: the newest snapshot).")
-    private @Nullable Long from;
+    private long from = ReplayRange.NEWEST;
 
     @Option(names = "--to", paramLabel = "T", description = "Stop after the input with sequence T.")
-    private @Nullable Long to;
+    private long to = ReplayRange.END;
 
     @Option(
             names = "--every",
@@ -122,24 +120,29 @@ final class ReplayCommand extends DsfmCommand {
         ReplayRange range = range();
         NodeConfig config = overrides.readIfGiven(source.configFile);
         Path directory = config == null ? source.directory : config.dataDirectory();
-        OutputTarget target = results == null || results.equals("-") ? null : target(results);
+        OutputTarget target = results == null || results.equals("-")
+                ? null
+                : openResults(() -> OutputTarget.of(PathText.onCommandLine(results)));
         boolean writesToStandardOutput = target == null ? results != null : target.isStandardOutput();
         PrintWriter out = writesToStandardOutput ? new PrintWriter(Writer.nullWriter()) : out();
         PrintWriter err = err();
         try (StoredData data = StoredData.open(directory)) {
-            int outputBytes =
-                    config == null ? OUTPUT_BYTES_MAX : config.limits().outputBytes();
-            List<Named> named = named(data, config);
-            ComparedVersions versions = versions(data, named);
+            int outputBytes = config == null
+                    ? HistoryReplay.OUTPUT_BYTES_MAX
+                    : config.limits().outputBytes();
+            var onClassPath = StateMachineCatalog.load().providers();
+            var available =
+                    new ReplayVariants(data.identity(), directory, config, "replay of " + directory, onClassPath);
+            List<Named> named = named(available);
+            ComparedVersions versions = versions(available, named);
             if (versions != null) {
                 return compareVersions(data, versions, range, outputBytes, out).code();
             }
             List<StateMachineProvider> chosen = named.isEmpty()
-                    ? choose(data)
+                    ? choose(available)
                     : named.stream().map(Named::provider).toList();
-            List<StateMachineProvider> others =
-                    variants(data, config).all(chosen.get(0).variant());
-            ReplayReport report = json
+            List<StateMachineProvider> others = available.all(chosen.get(0).variant());
+            ReplayListener report = json
                     ? new ReplayJson(out, err, chosen.get(0).textFormat())
                     : new ReplayText(out, err, data.identity(), chosen.get(0).textFormat(), System::nanoTime);
             ReplayEnd end = run(new Replay(data, chosen, others, range, outputBytes, report), target);
@@ -154,9 +157,7 @@ final class ReplayCommand extends DsfmCommand {
         }
     }
 
-    /**
-     * Runs the replay and writes its results if requested. An existing file is replaced only if the replay succeeds.
-     */
+    /** An existing file of results is replaced only if the replay succeeds. */
     private ReplayEnd run(Replay replay, @Nullable OutputTarget target) throws Exception {
         if (results == null) {
             return replay.run();
@@ -167,7 +168,7 @@ final class ReplayCommand extends DsfmCommand {
             bytes.flush();
             return end;
         }
-        try (OutputFile file = openResults(target)) {
+        try (OutputFile file = openResults(() -> OutputFile.open(target))) {
             ReplayEnd end = replay.run(outcome -> write(outcome, file.out()));
             file.finish();
             return end;
@@ -182,37 +183,24 @@ final class ReplayCommand extends DsfmCommand {
         }
     }
 
-    private OutputTarget target(String file) throws CommandException {
+    private <T> T openResults(Callable<T> opener) throws Exception {
         try {
-            return OutputTarget.of(PathText.onCommandLine(file));
+            return opener.call();
         } catch (IOException | InvalidPathException e) {
-            throw unwritable(e);
+            throw CommandException.failed("--results cannot be written: file=" + results + ", " + e, e);
         }
-    }
-
-    private OutputFile openResults(OutputTarget target) throws CommandException {
-        try {
-            return OutputFile.open(target);
-        } catch (IOException e) {
-            throw unwritable(e);
-        }
-    }
-
-    private CommandException unwritable(Exception e) {
-        return CommandException.failed("--results cannot be written: file=" + results + ", " + e, e);
     }
 
     private ReplayRange range() {
         try {
-            return new ReplayRange(from == null ? ReplayRange.NEWEST : from, to == null ? ReplayRange.END : to, every);
+            return new ReplayRange(from, to, every);
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()), e);
         }
     }
 
     /** Returns the variants named by the options or the configuration; empty if neither names one. */
-    private List<Named> named(StoredData data, @Nullable NodeConfig config) throws Exception {
-        ReplayVariants available = variants(data, config);
+    private List<Named> named(ReplayVariants available) throws Exception {
         if (variants == null) {
             return available.configured();
         }
@@ -223,43 +211,35 @@ final class ReplayCommand extends DsfmCommand {
         return available.find(compared == null ? List.of(variants.variant) : compared);
     }
 
-    private static ReplayVariants variants(StoredData data, @Nullable NodeConfig config) throws Exception {
-        return new ReplayVariants(
-                data.identity(),
-                data.directory(),
-                config,
-                "replay of " + data.directory(),
-                StateMachineCatalog.load().providers());
-    }
-
     /** Returns the two versions to compare, or null if the variants are of one version that executes the data's. */
-    private static @Nullable ComparedVersions versions(StoredData data, List<Named> named) throws ConfigException {
-        int version = data.identity().specificationVersion();
+    private static @Nullable ComparedVersions versions(ReplayVariants available, List<Named> named)
+            throws ConfigException {
+        int version = available.data().specificationVersion();
         List<Named> own = named.stream()
                 .filter(each -> Builds.executes(each.provider(), version))
                 .sorted(Comparator.comparingInt(each -> each.provider().specificationVersion()))
                 .toList();
-        long builds = named.stream()
-                .map(each -> each.provider().specificationVersion())
-                .distinct()
-                .count();
-        if (own.size() == named.size() && builds <= 1) {
+        var builds = named.stream().map(each -> each.provider().specificationVersion());
+        if (own.size() == named.size() && builds.distinct().count() <= 1) {
             return null;
         }
-        Named other = named.stream()
-                .filter(each -> own.isEmpty() || !each.equals(own.get(0)))
-                .findFirst()
-                .orElseThrow();
         if (own.isEmpty()) {
-            throw new ConfigException(new Problem(
-                    "replay of " + data.directory(),
-                    "variants",
+            Named other = named.get(0);
+            throw available.invalid(
                     "'" + other.name() + "' implements version "
                             + other.provider().specificationVersion() + " of the specification of '"
-                            + data.identity().application() + "'",
-                    "version " + version + ", which wrote the data; or use --compare with a variant of that version"));
+                            + available.data().application() + "'",
+                    "version " + version + ", which wrote the data; or use --compare with a variant of that version");
         }
-        return new ComparedVersions(own.get(0).provider(), own.get(0).name(), version, other.provider(), other.name());
+        Named base = own.get(0);
+        Named other = named.get(1 - named.indexOf(base));
+        var versions = new ComparedVersions(base.provider(), base.name(), version, other.provider(), other.name());
+        if (!versions.isReadable()) {
+            throw available.invalid(
+                    "'" + versions.laterName() + "' cannot read the snapshots of '" + versions.earlierName() + "'",
+                    "a provider whose readsSnapshotsOf returns true for that version");
+        }
+        return versions;
     }
 
     private ExitCode compareVersions(
@@ -268,15 +248,7 @@ final class ReplayCommand extends DsfmCommand {
         if (results != null) {
             throw usageError("--results cannot be used when comparing two versions");
         }
-        if (!versions.isReadable()) {
-            throw new ConfigException(new Problem(
-                    "replay of " + data.directory(),
-                    "variants",
-                    "'" + versions.laterName() + "' cannot read the snapshots of '" + versions.earlierName() + "'",
-                    "a provider whose readsSnapshotsOf returns true for that version"));
-        }
-        VersionComparison found = new VersionReplay(data, versions, range, outputBytes, new Notes(err()))
-                .run()
+        VersionComparison found = VersionReplay.run(data, versions, range, outputBytes, new Notes(err()))
                 .report();
         if (json) {
             out.println(MessageJson.of(found));
@@ -289,13 +261,11 @@ final class ReplayCommand extends DsfmCommand {
     }
 
     /** Returns the application's only variant, or fails if it has several. */
-    private List<StateMachineProvider> choose(StoredData data) throws Exception {
-        List<StateMachineProvider> all = StateMachineCatalog.load().providers();
-        List<StateMachineProvider> found =
-                VariantCheck.check(data.identity(), List.of(), "replay of " + data.directory(), all);
+    private List<StateMachineProvider> choose(ReplayVariants available) throws Exception {
+        var found = VariantCheck.check(available.data(), List.of(), available.where(), available.onClassPath());
         if (found.size() != 1) {
             throw usageError("no variant specified: use --variant NAME or --compare A,B; '"
-                    + data.identity().application() + "' has "
+                    + available.data().application() + "' has "
                     + found.stream().map(StateMachineProvider::variant).collect(Collectors.joining(", ")));
         }
         return found;

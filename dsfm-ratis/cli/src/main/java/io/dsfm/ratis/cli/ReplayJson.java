@@ -1,30 +1,26 @@
 package io.dsfm.ratis.cli;
 
-import static io.dsfm.ratis.cli.ReplayReport.hex;
-
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.ratis.node.upgrade.version.OutputParts;
 import io.dsfm.ratis.replay.Difference;
 import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayEnd;
+import io.dsfm.ratis.replay.ReplayListener;
 import io.dsfm.ratis.replay.ReplayStart;
 import io.dsfm.ratis.replay.ReplayedInput;
 import io.dsfm.statemachine.TextFormat;
-import io.dsfm.statemachine.VersionDifference.Given;
-import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.Locale;
 
 /**
  * Prints a replay as JSON lines. Each object has one key that gives its type: {@code start}, any number of
  * {@code digest}, {@code difference} if there is one, and {@code end}. Digests and bytes are hex strings.
- *
- * <p>Threading: the thread that runs the replay.
  */
-record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implements ReplayReport {
+record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implements ReplayListener {
+    private static final HexFormat HEX = HexFormat.of();
 
     @Override
     public void onNote(String note) {
@@ -34,10 +30,9 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
     @Override
     public void onStart(ReplayStart start) {
         ObjectNode node = object().put("sequence", start.sequence()).put("index", start.index());
-        node.put("digest", hex(start.digest()));
-        node.put(
-                "snapshot",
-                start.snapshot() == null ? null : start.snapshot().file().toString());
+        node.put("digest", HEX.toHexDigits(start.digest()));
+        var snapshot = start.snapshot();
+        node.put("snapshot", snapshot == null ? null : snapshot.file().toString());
         node.put("lastIndex", start.survey().lastIndex())
                 .put("settledSequence", start.settledSequence())
                 .put("torn", start.survey().torn());
@@ -64,7 +59,7 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
         return object().put("sequence", point.sequence())
                 .put("index", point.index())
                 .put("timestampNanos", point.timestampNanos())
-                .put("digest", hex(point.digest()));
+                .put("digest", HEX.toHexDigits(point.digest()));
     }
 
     private ObjectNode difference(Difference difference) {
@@ -73,8 +68,8 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
             return node.put("what", "released")
                     .put("agreedSequence", released.agreedSequence())
                     .put("variant", released.variant())
-                    .put("outputsDigest", hex(released.digest()))
-                    .put("releasedDigest", hex(released.releasedDigest()));
+                    .put("outputsDigest", HEX.toHexDigits(released.digest()))
+                    .put("releasedDigest", HEX.toHexDigits(released.releasedDigest()));
         }
         Difference.BetweenVariants between = (Difference.BetweenVariants) difference;
         node.put("index", between.index()).put("what", between.what().name().toLowerCase(Locale.ROOT));
@@ -88,7 +83,7 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
             node.put("clientId", input.clientId())
                     .put("requestNumber", input.number())
                     .put("input", format.formatInput(ByteBuffer.wrap(input.bytes())))
-                    .put("inputHex", hex(input.bytes()));
+                    .put("inputHex", HEX.formatHex(input.bytes()));
         }
         node.putArray("variants").add(side(between.first())).add(side(between.second()));
         return node;
@@ -99,22 +94,9 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
         if (side.thrown() != null) {
             return node.put("thrown", side.thrown());
         }
-        node.put("digest", hex(side.digest()));
+        node.put("digest", HEX.toHexDigits(side.digest()));
         if (side.output() != null) {
-            Given output = OutputParts.read(side.output());
-            OutputJson json = new OutputJson(format);
-            json.putReply(node, output.reply());
-            ArrayNode events = node.putArray("events");
-            output.events().forEach(event -> json.addEvent(events, event.type(), event.bytes()));
-            ArrayNode timers = node.putArray("timers");
-            for (TimerChange timer : output.timers()) {
-                ObjectNode change = timers.addObject().put("timerId", timer.timerId());
-                if (timer.isScheduled()) {
-                    change.put("deadlineNanos", timer.deadlineNanos());
-                } else {
-                    change.put("cancelled", true);
-                }
-            }
+            new OutputJson(format).putOutput(node, OutputParts.read(side.output()));
         }
         return node;
     }

@@ -1,12 +1,11 @@
 package io.dsfm.ratis.cli;
 
-import static io.dsfm.ratis.cli.ReplayReport.hex;
-
 import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.upgrade.version.OutputParts;
 import io.dsfm.ratis.replay.Difference;
 import io.dsfm.ratis.replay.DigestPoint;
 import io.dsfm.ratis.replay.ReplayEnd;
+import io.dsfm.ratis.replay.ReplayListener;
 import io.dsfm.ratis.replay.ReplayStart;
 import io.dsfm.ratis.replay.ReplayedInput;
 import io.dsfm.statemachine.TextFormat;
@@ -16,6 +15,7 @@ import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prints a replay as text. Digests and differences go to standard output and everything else to standard error, so the
  * output of two replays can be diffed.
- *
- * <p>Threading: the thread that runs the replay.
  */
-final class ReplayText implements ReplayReport {
-
+final class ReplayText implements ReplayListener {
+    private static final HexFormat HEX = HexFormat.of();
+    private static final String ROW = "%12s %12s  %-30s  %s%n";
     private static final long PROGRESS_NANOS = 5_000_000_000L;
 
     private final PrintWriter out;
@@ -39,7 +38,6 @@ final class ReplayText implements ReplayReport {
     private long shownNanos;
     private @Nullable ReplayStart start;
 
-    /** Creates a report; {@code format} renders the application's inputs and outputs. */
     ReplayText(PrintWriter out, PrintWriter err, DataIdentity owner, TextFormat format, LongSupplier nanoClock) {
         this.out = out;
         this.err = err;
@@ -63,25 +61,19 @@ final class ReplayText implements ReplayReport {
         String state = started.snapshot() == null
                 ? "the initial state"
                 : started.snapshot().file().getFileName() + " with sequence " + started.sequence() + ", digest "
-                        + hex(started.digest());
+                        + HEX.toHexDigits(started.digest());
         err.println(
                 "starts with " + state + ", runs to index " + started.survey().lastIndex());
         if (!started.survey().torn().isEmpty()) {
             err.println(
                     "note: the log ends with " + started.survey().torn() + ": the node had not finished writing it");
         }
-        out.printf(Locale.ROOT, "%12s %12s  %-30s  %s%n", "sequence", "index", "time", "digest");
+        out.printf(ROW, "sequence", "index", "time", "digest");
     }
 
     @Override
     public void onDigest(DigestPoint point) {
-        out.printf(
-                Locale.ROOT,
-                "%12d %12d  %-30s  %s%n",
-                point.sequence(),
-                point.index(),
-                time(point.timestampNanos()),
-                hex(point.digest()));
+        out.printf(ROW, point.sequence(), point.index(), time(point.timestampNanos()), HEX.toHexDigits(point.digest()));
     }
 
     @Override
@@ -131,7 +123,7 @@ final class ReplayText implements ReplayReport {
         if (difference instanceof Difference.FromReleased released) {
             out.println("DIFFERENCE between variant " + released.variant() + " and the released results: outputs of"
                     + " inputs " + (released.agreedSequence() + 1) + " to " + released.sequence() + ", digest "
-                    + hex(released.digest()) + " instead of " + hex(released.releasedDigest()));
+                    + HEX.toHexDigits(released.digest()) + " instead of " + HEX.toHexDigits(released.releasedDigest()));
             out.println("  to find the input, use --compare with a correct variant and --from "
                     + (released.agreedSequence() + 1));
             return;
@@ -154,7 +146,7 @@ final class ReplayText implements ReplayReport {
         } else {
             out.println("  input of client " + input.clientId() + ", request " + input.number()
                     + (input.caller().isEmpty() ? "" : ", caller " + input.caller()) + ": "
-                    + hex(input.bytes()));
+                    + HEX.formatHex(input.bytes()));
             out.println("    " + format.formatInput(ByteBuffer.wrap(input.bytes())));
         }
     }
@@ -164,15 +156,16 @@ final class ReplayText implements ReplayReport {
             out.println("  " + side.variant() + " threw " + side.thrown());
             return;
         }
-        out.println("  " + side.variant() + ": state " + hex(side.digest()));
+        out.println("  " + side.variant() + ": state " + HEX.toHexDigits(side.digest()));
         if (side.output() == null) {
             out.println("    nothing");
             return;
         }
         Given output = OutputParts.read(side.output());
-        out.println("    reply " + hex(output.reply()) + "  " + format.formatReply(ByteBuffer.wrap(output.reply())));
+        out.println("    reply " + HEX.formatHex(output.reply()) + "  "
+                + format.formatReply(ByteBuffer.wrap(output.reply())));
         for (Event event : output.events()) {
-            out.println("    event " + event.type() + " " + hex(event.bytes()) + "  "
+            out.println("    event " + event.type() + " " + HEX.formatHex(event.bytes()) + "  "
                     + format.formatEvent(event.type(), ByteBuffer.wrap(event.bytes())));
         }
         for (TimerChange timer : output.timers()) {

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  * Resolves the variant names of a replay. A name can be an instance in the configuration, a variant on the class path,
  * or a jar.
  *
- * <p>Threading: not thread-safe.
- *
  * @param config the node's configuration; null if none was given
  * @param where describes the replay, for messages
  */
@@ -58,7 +56,8 @@ record ReplayVariants(
      * After an activation, a shadow's build may be the only one that executes the data's version, and is chosen instead.
      */
     List<Named> configured() throws ConfigException, IOException {
-        StateMachineProvider stored = storedForData(defaultVariant());
+        String variant = config == null ? "" : config.fullInstances().get(0).variant();
+        StateMachineProvider stored = storedForData(variant);
         if (stored != null) {
             return List.of(new Named(stored.variant(), stored));
         }
@@ -90,10 +89,6 @@ record ReplayVariants(
                 .filter(provider -> provider.application().equals(data.application()))
                 .forEach(all::add);
         return all;
-    }
-
-    String defaultVariant() {
-        return config == null ? "" : config.fullInstances().get(0).variant();
     }
 
     private List<StateMachineProvider> stored(String variant) throws IOException {
@@ -138,8 +133,11 @@ record ReplayVariants(
         try {
             return VariantJar.open(jar, data.application(), variant);
         } catch (IOException e) {
-            throw new ConfigException(new Problem(
-                    where, "variants", String.valueOf(e.getMessage()), "a jar with '" + data.application() + "'"));
+            throw invalid(String.valueOf(e.getMessage()), "a jar with '" + data.application() + "'");
         }
+    }
+
+    ConfigException invalid(String found, String accepted) {
+        return new ConfigException(new Problem(where, "variants", found, accepted));
     }
 }

@@ -20,7 +20,8 @@ import picocli.CommandLine.Parameters;
 /** {@code dsfm table}: reads a service's tables. */
 @Command(
         name = "table",
-        description = "Reads a service's tables and timers, from a running group, a backup or a data directory.",
+        description =
+                "Reads a service's tables and timers, from a running group, an archive, a backup or a data directory.",
         subcommands = {
             TableCommand.ListTables.class,
             TableCommand.Get.class,

@@ -5,43 +5,34 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.RefusedException;
 import io.dsfm.ratis.client.TableView;
 import io.dsfm.ratis.config.EncodedText;
+import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.directory.DataIdentity;
-import io.dsfm.ratis.directory.FileTree;
-import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.api.ApiPorts;
 import io.dsfm.ratis.node.api.TableFormat;
-import io.dsfm.ratis.node.backup.format.BackupReader;
-import io.dsfm.ratis.node.backup.format.DamagedBackupException;
-import io.dsfm.ratis.node.upgrade.version.StoredJar;
+import io.dsfm.ratis.node.backup.RestorePoint;
 import io.dsfm.ratis.proto.TableInfo;
-import io.dsfm.ratis.replay.stored.StoredHistory;
-import io.dsfm.statemachine.StateMachineProvider;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The base of the {@code table} commands: opens a view of a running group or of stored data. */
 abstract class TableReadCommand extends GroupCommand {
-    @Option(
-            names = "--from",
-            paramLabel = "PATH",
-            description = "Read this backup or data directory, without changing it. Runs the jar that it contains.")
-    private @Nullable Path from;
+    @Mixin
+    private SourceOptions source;
+
+    @Option(names = "--from", paramLabel = "SOURCE", description = "The same as --in.")
+    private @Nullable String from;
 
     @Option(
-            names = "--uncommitted",
-            description = "With a data directory, include the inputs that its node did not know to be committed.")
-    private boolean includesUncommitted;
+            names = "--at",
+            paramLabel = "SEQUENCE|TIME",
+            description =
+                    "Read the state after this input or at this time. Without --at and --in, the running group is read.")
+    private @Nullable RestorePoint at;
 
     @Option(names = "--json", description = "Print one JSON object per line.")
     boolean json;
@@ -56,18 +47,15 @@ abstract class TableReadCommand extends GroupCommand {
 
     @Override
     public Integer call() throws Exception {
+        source.name = source.name == null ? from : source.name;
         try {
-            if (from == null) {
+            if (source.name == null && at == null) {
                 showRunning();
             } else {
-                showStored(StoredHistory.of(from));
+                showStored();
             }
-        } catch (IOException e) {
-            throw new CommandException(
-                    e instanceof DamagedBackupException ? ExitCode.DAMAGED_DATA : ExitCode.FAILED,
-                    "cannot read the tables" + (from == null ? "" : " in " + from) + ": "
-                            + (e instanceof FileSystemException ? e : e.getMessage()),
-                    e);
+        } catch (IOException | VersionException | ExecutionException e) {
+            throw source.failure("tables", e);
         }
         return ExitCode.OK.code();
     }
@@ -85,46 +73,16 @@ abstract class TableReadCommand extends GroupCommand {
         }
     }
 
-    private void showStored(StoredHistory history) throws Exception {
-        try (StoredTables tables = new StoredTables(history, new ByteProgress(err(), "read", System::nanoTime))) {
-            tables.readSnapshot();
-            String why = "this node did not know them to be committed; --uncommitted includes them";
-            Path scratch = Files.createTempDirectory("dsfm-jars");
-            try {
-                tables.replay(
-                        builds(history, scratch), includesUncommitted ? Long.MAX_VALUE : history.committedSequence());
-            } catch (VersionException e) {
-                why = "executing the log needs version " + e.version()
-                        + " of the application; name its jar in DSFM_CLASSPATH or --config";
-            } finally {
-                FileTree.delete(scratch);
+    private void showStored() throws Exception {
+        source.applyDefaults(this, group.config());
+        try (StoredTables tables = new StoredTables(source, err())) {
+            if (at == null) {
+                tables.loadNewest();
+            } else {
+                tables.load(at);
             }
-            if (!tables.hasState()) {
-                throw new IOException("there is no snapshot, and " + why);
-            }
-            TableView stored = new TableView(tables::read);
-            if (tables.omitted() > 0) {
-                printError("warning: the tables at sequence " + stored.sequence() + " lack later inputs in the log ("
-                        + tables.omitted() + "): " + why);
-            }
-            showView(stored);
+            showView(new TableView(tables::read));
         }
-    }
-
-    private List<StateMachineProvider> builds(StoredHistory history, Path scratch) throws Exception {
-        boolean isBackup = !Files.isDirectory(history.path());
-        if (isBackup) {
-            try (InputStream in = new BufferedInputStream(Files.newInputStream(history.path()))) {
-                new BackupReader(in).jars(scratch.resolve(StoredJar.FOLDER));
-            }
-        }
-        var id = history.identity();
-        int version = id.specificationVersion();
-        var data = new DataIdentity(DataIdentity.CURRENT_FORMAT, id.group(), "", id.application(), version, "");
-        Path directory = isBackup ? scratch : history.path();
-        var onClassPath = StateMachineCatalog.load().providers();
-        var variants = new ReplayVariants(data, directory, group.config(), "tables in " + from, onClassPath);
-        return variants.all(variants.defaultVariant());
     }
 
     private void showView(TableView opened) throws Exception {

@@ -429,6 +429,10 @@ public final class Replica implements AutoCloseable {
         return Math.min(timers.nextDeadlineNanos(), inputs.nextStepNanos());
     }
 
+    public TimerTable.Timer nextTimer() {
+        return timers.first();
+    }
+
     /** Returns pending timers in firing order, from the given one on, as deadline, id, deadline, id. */
     public long[] timers(long deadlineNanos, long timerId, int countMax) {
         return timers.list(new TimerTable.Timer(deadlineNanos, timerId), countMax);

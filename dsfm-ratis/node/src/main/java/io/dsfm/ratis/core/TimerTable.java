@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariants: {@code byId} and {@code byDeadline} hold the same timers; {@code digest} is the sum of their digests.
  */
-final class TimerTable implements Output.Timers {
+public final class TimerTable implements Output.Timers {
 
     static final long NO_DEADLINE = Long.MAX_VALUE;
 
-    record Timer(long deadlineNanos, long timerId) {
+    public static final Timer NONE = new Timer(NO_DEADLINE, 0);
+
+    public record Timer(long deadlineNanos, long timerId) {
         long digest() {
             return Digest64.append(Digest64.mix(deadlineNanos), timerId);
         }
@@ -32,6 +34,10 @@ final class TimerTable implements Output.Timers {
     private final TreeSet<Timer> byDeadline =
             new TreeSet<>(Comparator.comparingLong(Timer::deadlineNanos).thenComparingLong(Timer::timerId));
     private long digest;
+
+    public TimerTable() {
+        this(new UndoLog());
+    }
 
     TimerTable(UndoLog undo) {
         this.undo = undo;
@@ -71,8 +77,7 @@ final class TimerTable implements Output.Timers {
     }
 
     /** Removes and returns the earliest timer that is due at {@code nowNanos}, or null if none is. */
-    @Nullable
-    Timer pollDue(long nowNanos) {
+    public @Nullable Timer pollDue(long nowNanos) {
         if (byDeadline.isEmpty() || byDeadline.first().deadlineNanos() > nowNanos) {
             return null;
         }
@@ -84,6 +89,10 @@ final class TimerTable implements Output.Timers {
     /** The earliest deadline, or {@link #NO_DEADLINE}. */
     long nextDeadlineNanos() {
         return byDeadline.isEmpty() ? NO_DEADLINE : byDeadline.first().deadlineNanos();
+    }
+
+    public Timer first() {
+        return byDeadline.isEmpty() ? NONE : byDeadline.first();
     }
 
     boolean contains(long timerId) {

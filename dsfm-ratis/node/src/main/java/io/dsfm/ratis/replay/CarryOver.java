@@ -9,15 +9,14 @@ import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.directory.RestoredDirectory;
 import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.node.backup.Restore;
+import io.dsfm.ratis.node.backup.RestorePoint;
 import io.dsfm.ratis.node.join.JoinStateFile;
 import io.dsfm.ratis.node.results.store.OutcomeCodec;
 import io.dsfm.ratis.node.results.store.ResultStore;
 import io.dsfm.ratis.node.results.store.StoreLimits;
-import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.Builds;
 import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.ratis.node.upgrade.version.StateTransfer;
-import io.dsfm.ratis.replay.stored.StoredData;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
@@ -43,17 +42,11 @@ public record CarryOver(Path from, StateMachineProvider old, NodeConfig to, Stat
         ResultStore results = new ResultStore(new StoreLimits(
                 16, 1 << 16, to.stream().diskResults(), to.stream().diskBytes()));
         results.open(from.resolve("stream")); // it may lag behind the log
-        try (StoredData data = StoredData.open(from);
+        try (StoredHistory history = new StoredHistory(from.toString(), RestorePoint.END, RestorePoint.END);
                 Replica replica = new ProviderVersions(List.of(old))
                         .replica(old.specificationVersion(), 16 << 20, new KeyFile())) {
-            if (!data.snapshots().isEmpty()) {
-                SnapshotFile.read(
-                        data.snapshots().get(0).file(),
-                        SnapshotFile.Identity.of(data.identity()),
-                        replica::restoreSnapshot);
-            }
             try {
-                data.log().read(replica.lastIndex() + 1, Long.MAX_VALUE, batch -> {
+                history.read(replica::restoreSnapshot, batch -> {
                     replica.execute(batch, throughSequence, outcome -> {
                         if (outcome.isNewResult()) {
                             results.append(OutcomeCodec.encode(outcome));

@@ -13,12 +13,10 @@ import io.dsfm.ratis.replay.VariantRun.Step;
 import io.dsfm.ratis.replay.stored.StoredData;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,13 +33,10 @@ import org.jspecify.annotations.Nullable;
 public final class Replay {
 
     private final StoredData data;
-    private final List<StateMachineProvider> variants;
-    private final List<StateMachineProvider> others;
-    private final int outputBytesMax;
-    private final List<VariantRun> runs = new ArrayList<>();
+    private final List<VariantRun> runs;
     private final ReplayRange range;
     private final ReplayListener listener;
-    private final LongPredicate isDigestWanted;
+
     private final FallbackTally fallbacks = new FallbackTally();
     private Consumer<Outcome> results = outcome -> {};
     private long checkpoints;
@@ -49,7 +44,7 @@ public final class Replay {
     private long agreedSequence;
 
     private @Nullable Difference difference;
-    private @Nullable ReplayException failure;
+
     /** The state after the last input in range, or the starting state. Its digest is 0 unless it was computed. */
     private DigestPoint last = new DigestPoint(0, 0, 0, 0);
     /** The last sequence in the newest snapshot. Nodes publish only snapshots of committed state. */
@@ -58,9 +53,8 @@ public final class Replay {
     private long reportedSequence = -1;
 
     /**
-     * Creates a replay.
+     * Creates a replay. The caller closes the data.
      *
-     * @param data the stored data, which the caller closes
      * @param variants one or two variants of the data's application and version
      * @param others providers for the other versions that appear in the log
      * @param outputBytesMax the maximum output size for one input
@@ -76,17 +70,16 @@ public final class Replay {
             throw new IllegalArgumentException("a replay takes one or two variants: variants=" + variants.size());
         }
         this.data = data;
-        this.variants = List.copyOf(variants);
-        this.others = List.copyOf(others);
-        this.outputBytesMax = outputBytesMax;
+        this.runs = variants.stream()
+                .map(variant -> new VariantRun(variant, others, outputBytesMax))
+                .toList();
         this.range = range;
         this.listener = listener;
-        this.isDigestWanted = variants.size() > 1 ? sequence -> true : range::isReported;
     }
 
-    public ReplayEnd run() throws IOException, DamagedDataException, ReplayException {
+    public ReplayEnd run() throws IOException, DamagedDataException {
         try {
-            variants.forEach(variant -> runs.add(new VariantRun(variant, others, outputBytesMax)));
+
             return replay();
         } finally {
             runs.forEach(VariantRun::close);
@@ -94,23 +87,22 @@ public final class Replay {
     }
 
     /** Like {@link #run()}, and passes on each result in range, in order, up to the first difference. */
-    public ReplayEnd run(Consumer<Outcome> onResult) throws IOException, DamagedDataException, ReplayException {
+    public ReplayEnd run(Consumer<Outcome> onResult) throws IOException, DamagedDataException {
         results = onResult;
         return run();
     }
 
-    private ReplayEnd replay() throws IOException, DamagedDataException, ReplayException {
-        ReplayStart start = new StartFinder(data, runs, range, listener).start();
-        last = new DigestPoint(
-                start.sequence(), start.index(), first().replica().timestampNanos(), start.digest());
+    private ReplayEnd replay() throws IOException, DamagedDataException {
+        ReplayStart start = StartFinder.start(data, runs, range, listener);
+        last = new DigestPoint(start.sequence(), start.index(), first().replica.timestampNanos(), start.digest());
         agreedSequence = start.sequence();
         listener.onStart(start);
-        if (!data.log().isEmpty() && start.sequence() < range.to()) {
-            data.log().read(start.index() + 1, start.survey().lastIndex(), this::onBatch);
-        }
-        fallbacks.note(first().variant()).ifPresent(listener::onNote);
-        if (failure != null) {
-            throw failure;
+        try {
+            if (start.sequence() < range.to()) {
+                data.log().read(start.index() + 1, start.survey().lastIndex(), this::onBatch);
+            }
+        } finally {
+            fallbacks.note(first().variant()).ifPresent(listener::onNote);
         }
         // A range that starts at 1 is valid even if the log is empty.
         if (difference == null && range.from() > Math.max(1, last.sequence())) {
@@ -119,19 +111,14 @@ public final class Replay {
                     "the range starts after the end of this node's log: from=" + range.from() + ", lastSequence="
                             + last.sequence() + "; accepted: --from with a sequence up to lastSequence, or 'first'");
         }
-        reportLast();
-        long settled = Math.max(start.settledSequence(), snapshotSequence);
-        return new ReplayEnd(
-                start,
-                last.sequence() - start.sequence(),
-                last,
-                Math.min(settled, last.sequence()),
-                checkpoints,
-                Optional.ofNullable(difference));
-    }
-
-    private long newestSnapshotIndex() {
-        return data.snapshots().isEmpty() ? -1 : data.snapshots().get(0).index();
+        if (reportedSequence != last.sequence() && !(difference instanceof Difference.BetweenVariants)) {
+            Replica replica = first().replica;
+            last = new DigestPoint(replica.sequence(), last.index(), last.timestampNanos(), replica.resultDigest());
+            listener.onDigest(last);
+        }
+        long settled = Math.min(Math.max(start.settledSequence(), snapshotSequence), last.sequence());
+        long executed = last.sequence() - start.sequence();
+        return new ReplayEnd(start, executed, last, settled, checkpoints, Optional.ofNullable(difference));
     }
 
     private VariantRun first() {
@@ -140,34 +127,27 @@ public final class Replay {
 
     /** Executes an entry; returns false to stop. */
     private boolean onBatch(InputBatch batch) {
-        try {
-            for (VariantRun run : runs) {
-                run.execute(batch, isDigestWanted);
-            }
-        } catch (ReplayException e) {
-            failure = e;
-            return false;
-        }
+        runs.forEach(run -> run.execute(batch, sequence -> runs.size() > 1 || range.isReported(sequence)));
         difference = runs.size() > 1 ? Comparison.compare(batch, first(), runs.get(1), range.to()) : null;
         reportSteps();
         if (difference == null) {
             checkReleased(batch);
         }
-        if (first().mismatch() == null && first().failure() == null) {
+        if (first().mismatch == null && first().failure == null) {
             fallbacks.onChecked(batch);
         }
         boolean isDone = last.sequence() >= range.to();
-        ExecutionException thrown = first().failure();
+        ExecutionException thrown = first().failure;
         if (thrown != null && difference == null && !isDone) {
-            failure = new ReplayException(
+            throw new ReplayException(
                     Kind.STATE_MACHINE, "variant " + first().variant() + ": " + thrown.getMessage(), thrown);
         }
         listener.onProgress(batch.index(), last.sequence());
-        return difference == null && failure == null && !isDone;
+        return difference == null && !isDone;
     }
 
     private void reportSteps() {
-        for (Step step : first().steps()) {
+        for (Step step : first().steps) {
             if (!step.outcome().isNewResult()) {
                 continue;
             }
@@ -181,35 +161,22 @@ public final class Replay {
             if (step.cause() != null) {
                 fallbacks.add(step.outcome(), step.cause());
             }
-            if (answer.index() <= newestSnapshotIndex()) {
+            if (answer.index() <= data.newestSnapshotIndex()) {
                 snapshotSequence = answer.sequence();
             }
             if (answer.sequence() >= range.from()) {
                 results.accept(step.outcome());
             }
             if (range.isReported(answer.sequence())) {
-                report(last);
+                listener.onDigest(last);
+                reportedSequence = last.sequence();
             }
-        }
-    }
-
-    private void report(DigestPoint point) {
-        reportedSequence = point.sequence();
-        listener.onDigest(point);
-    }
-
-    /** Reports the final digest, unless it has already been reported. */
-    private void reportLast() {
-        if (reportedSequence != last.sequence() && !(difference instanceof Difference.BetweenVariants)) {
-            Replica replica = first().replica();
-            last = new DigestPoint(replica.sequence(), last.index(), last.timestampNanos(), replica.resultDigest());
-            report(last);
         }
     }
 
     private void checkReleased(InputBatch batch) {
         for (VariantRun run : runs) {
-            CheckpointMismatch mismatch = run.mismatch();
+            CheckpointMismatch mismatch = run.mismatch;
             if (mismatch != null && mismatch.sequence() <= range.to()) {
                 difference = new Difference.FromReleased(
                         run.variant(),
@@ -223,7 +190,7 @@ public final class Replay {
         for (Input input : batch.inputs()) {
             if (input instanceof Input.Checkpoint checkpoint
                     && checkpoint.sequence() > agreedSequence
-                    && checkpoint.sequence() <= first().replica().sequence()) {
+                    && checkpoint.sequence() <= first().replica.sequence()) {
                 checkpoints++;
                 agreedSequence = checkpoint.sequence();
             }

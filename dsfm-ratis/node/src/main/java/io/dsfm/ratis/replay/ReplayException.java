@@ -1,7 +1,7 @@
 package io.dsfm.ratis.replay;
 
 /** A replay cannot continue. The message gives the cause and, where possible, a remedy. */
-public final class ReplayException extends Exception {
+public final class ReplayException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
@@ -9,7 +9,9 @@ public final class ReplayException extends Exception {
         /** The directory does not contain the requested data. */
         NOT_FOUND,
         /** A variant threw an exception or failed to restore a snapshot. */
-        STATE_MACHINE
+        STATE_MACHINE,
+        /** The build does not reproduce the released results. */
+        DIFFERENCE
     }
 
     private final Kind kind;

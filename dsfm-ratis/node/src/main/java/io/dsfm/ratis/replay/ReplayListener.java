@@ -17,4 +17,7 @@ public interface ReplayListener {
 
     /** Called after each entry. */
     default void onProgress(long index, long sequence) {}
+
+    /** Called when the replay has completed, whether or not it found a difference. */
+    default void onEnd(ReplayEnd end) {}
 }

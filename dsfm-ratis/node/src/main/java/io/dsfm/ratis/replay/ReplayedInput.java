@@ -3,10 +3,9 @@ package io.dsfm.ratis.replay;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.statemachine.InputContext;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,49 +22,27 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes,
         return bytes == null;
     }
 
-    /**
-     * Returns the input that produced the last of these outcomes.
-     *
-     * @param outcomes the batch's outcomes, in order from its first
-     */
-    static ReplayedInput of(InputBatch batch, List<Outcome> outcomes) {
-        Outcome wanted = outcomes.get(outcomes.size() - 1);
-        if (wanted.kind() == OutcomeKind.TIMER_FIRED) {
-            return new ReplayedInput(wanted.clientId(), wanted.number(), null, "");
-        }
-        ReplayedInput input = after(batch, outcomes.subList(0, outcomes.size() - 1));
-        if (input.isTimer()) {
-            throw new IllegalStateException(
-                    "outcome without an input: index=" + batch.index() + ", outcomes=" + outcomes.size());
-        }
-        return input;
+    static ReplayedInput timer(long id) {
+        return new ReplayedInput(InputContext.NO_CLIENT, id, null, "");
     }
 
-    /** Returns the input that follows these outcomes in the batch. */
-    static ReplayedInput after(InputBatch batch, List<Outcome> outcomes) {
-        int next = 0;
-        for (Input input : batch.inputs()) {
-            if (input instanceof Input.FireTimers) {
-                while (next < outcomes.size() && outcomes.get(next).clientId() == InputContext.NO_CLIENT) {
-                    next++;
-                }
-            } else if (input instanceof Input.Submit || input instanceof Input.OpenSession) {
-                if (next == outcomes.size()) {
-                    return ofInput(input, batch.bytes());
-                }
-                next++;
-            }
-        }
-        return new ReplayedInput(0, 0, null, ""); // only a timer can follow the last request
+    /** Returns the inputs of a batch that have exactly one outcome each. */
+    static Iterator<ReplayedInput> requests(InputBatch batch) {
+        return batch.inputs().stream()
+                .filter(input -> input instanceof Input.Submit || input instanceof Input.OpenSession)
+                .map(input -> ofInput(input, batch.bytes()))
+                .iterator();
+    }
+
+    /** Returns the input of a batch's next outcome. */
+    static ReplayedInput of(Outcome outcome, Iterator<ReplayedInput> requests) {
+        return outcome.clientId() == InputContext.NO_CLIENT ? timer(outcome.number()) : requests.next();
     }
 
     private static ReplayedInput ofInput(Input input, byte[] bytes) {
         if (input instanceof Input.Submit submit) {
-            return new ReplayedInput(
-                    submit.clientId(),
-                    submit.requestNumber(),
-                    Arrays.copyOfRange(bytes, submit.offset(), submit.offset() + submit.length()),
-                    submit.caller());
+            byte[] payload = Arrays.copyOfRange(bytes, submit.offset(), submit.offset() + submit.length());
+            return new ReplayedInput(submit.clientId(), submit.requestNumber(), payload, submit.caller());
         }
         Input.OpenSession open = (Input.OpenSession) input;
         return new ReplayedInput(open.clientId(), 0, new byte[0], "");

@@ -33,10 +33,18 @@ final class VariantRun implements AutoCloseable {
     private final StateMachineProvider provider;
     private final ProviderVersions versions;
     private final int outputBytesMax;
-    private final List<Step> steps = new ArrayList<>();
-    private Replica replica;
-    private @Nullable CheckpointMismatch mismatch;
-    private @Nullable ExecutionException failure;
+    Replica replica;
+
+    /** The entry's outcomes in order, up to any exception. */
+    final List<Step> steps = new ArrayList<>();
+
+    /** The first checkpoint in the entry that does not match this variant's outputs. */
+    @Nullable
+    CheckpointMismatch mismatch;
+
+    /** The exception that the state machine threw. */
+    @Nullable
+    ExecutionException failure;
 
     /** Creates a run in which {@code provider} executes its version's entries, and {@code others} the rest. */
     VariantRun(StateMachineProvider provider, List<StateMachineProvider> others, int outputBytesMax) {
@@ -44,7 +52,6 @@ final class VariantRun implements AutoCloseable {
         this.versions = new ProviderVersions(
                 Stream.concat(Stream.of(provider), others.stream()).toList());
         this.outputBytesMax = outputBytesMax;
-        this.replica = create(provider.specificationVersion());
     }
 
     /**
@@ -53,19 +60,24 @@ final class VariantRun implements AutoCloseable {
      * @param digest the state digest after it; 0 if not requested
      * @param cause why the outcome is a fallback, or null
      */
-    record Step(Outcome outcome, long digest, @Nullable Throwable cause) {}
+    record Step(Outcome outcome, long digest, @Nullable Throwable cause) {
+        byte @Nullable [] output() {
+            return outcome.response() == null ? null : outcome.response().output();
+        }
 
-    private Replica create(int version) {
-        Replica created = versions.replica(version, outputBytesMax, new KeyFile());
-        created.digests(StateDigests.NONE); // the replay asks for the digests that it needs
-        return created;
+        /** Returns 0 unless the input was executed. */
+        long sequence() {
+            return outcome.isNewResult() ? outcome.response().sequence() : 0;
+        }
     }
 
     /** Resets to the initial state of a version, or of the variant's own for {@link Versions#ANY}. */
-    void restart(int version) throws ReplayException {
+    void restart(int version) {
         try {
-            replica.close();
-            replica = create(version == Versions.ANY ? provider.specificationVersion() : version);
+            close();
+            int chosen = version == Versions.ANY ? provider.specificationVersion() : version;
+            replica = versions.replica(chosen, outputBytesMax, new KeyFile());
+            replica.digests(StateDigests.NONE); // the replay asks for the digests that it needs
         } catch (VersionException e) {
             throw missing(e);
         }
@@ -84,9 +96,8 @@ final class VariantRun implements AutoCloseable {
      *
      * @throws NoSuchFileException if a running node has deleted it meanwhile
      */
-    void restore(SnapshotName snapshot, SnapshotFile.Identity identity) throws ReplayException, NoSuchFileException {
-        replica.close();
-        replica = create(provider.specificationVersion());
+    void restore(SnapshotName snapshot, SnapshotFile.Identity identity) throws NoSuchFileException {
+        restart(Versions.ANY);
         try {
             SnapshotFile.read(snapshot.file(), identity, replica::restoreSnapshot);
         } catch (NoSuchFileException e) {
@@ -108,7 +119,7 @@ final class VariantRun implements AutoCloseable {
      * @param isDigestWanted selects the sequences at which to compute the state digest
      * @throws ReplayException if the entry needs a version that is not available
      */
-    void execute(InputBatch batch, LongPredicate isDigestWanted) throws ReplayException {
+    void execute(InputBatch batch, LongPredicate isDigestWanted) {
         steps.clear();
         mismatch = null;
         try {
@@ -126,31 +137,12 @@ final class VariantRun implements AutoCloseable {
 
     @Override
     public void close() {
-        replica.close();
+        if (replica != null) {
+            replica.close();
+        }
     }
 
     String variant() {
         return provider.variant();
-    }
-
-    /** Returns the entry's outcomes in order, up to any exception. */
-    List<Step> steps() {
-        return steps;
-    }
-
-    /** The first checkpoint in the entry that does not match this variant's outputs, or null. */
-    @Nullable
-    CheckpointMismatch mismatch() {
-        return mismatch;
-    }
-
-    /** The exception that the state machine threw, or null. */
-    @Nullable
-    ExecutionException failure() {
-        return failure;
-    }
-
-    Replica replica() {
-        return replica;
     }
 }

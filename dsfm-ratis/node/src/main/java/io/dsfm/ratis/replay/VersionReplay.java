@@ -11,7 +11,6 @@ import io.dsfm.ratis.node.upgrade.version.ComparedVersions;
 import io.dsfm.ratis.node.upgrade.version.Findings;
 import io.dsfm.ratis.node.upgrade.version.MinimalCounterexample;
 import io.dsfm.ratis.node.upgrade.version.VersionPair;
-import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.replay.ReplayException.Kind;
 import io.dsfm.ratis.replay.stored.StoredData;
 import java.io.IOException;
@@ -19,47 +18,27 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Replays a stored log on the version that wrote it and compares another version on every input, like an offline
  * shadow.
- *
- * <p>Threading: one thread; single use.
  */
 public final class VersionReplay {
 
     private static final int SEARCHES_MAX = 8;
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(5);
 
-    private final StoredData data;
-    private final ComparedVersions versions;
-    private final ReplayRange range;
-    private final int outputBytesMax;
-    private final ReplayListener listener;
-    private final Findings findings;
-    private final Map<String, List<String>> newKinds = new LinkedHashMap<>();
-    private @Nullable ReplayException failure;
+    private VersionReplay() {}
 
     /** The caller closes the data, which the earlier version wrote. The output limit is for one input. */
-    public VersionReplay(
-            StoredData data,
-            ComparedVersions versions,
-            ReplayRange range,
-            int outputBytesMax,
-            ReplayListener listener) {
-        this.data = data;
-        this.versions = versions;
-        this.range = range;
-        this.outputBytesMax = outputBytesMax;
-        this.listener = listener;
-        this.findings = new Findings(versions);
-    }
-
-    public Findings run() throws IOException, DamagedDataException, ReplayException {
+    public static Findings run(
+            StoredData data, ComparedVersions versions, ReplayRange range, int outputBytesMax, ReplayListener listener)
+            throws IOException, DamagedDataException {
+        Findings findings = new Findings(versions);
+        Map<String, List<String>> newKinds = new LinkedHashMap<>();
         ReplayStart start;
         try (VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax)) {
-            start = new StartFinder(data, List.of(first), range, listener).start();
+            start = StartFinder.start(data, List.of(first), range, listener);
         }
         try (VersionPair pair = new VersionPair(
                 versions,
@@ -70,7 +49,18 @@ public final class VersionReplay {
                 findings,
                 newKinds::put,
                 System::nanoTime)) {
-            compare(pair, start);
+            if (start.snapshot() != null) {
+                var identity = SnapshotFile.Identity.of(data.identity());
+                SnapshotFile.read(start.snapshot().file(), identity, pair.replica()::restoreSnapshot);
+            }
+            pair.onRestored(Math.max(0, range.from() - 1));
+            listener.onStart(start);
+            data.log()
+                    .read(
+                            start.index() + 1,
+                            start.survey().lastIndex(),
+                            batch -> pair.replica().sequence() < range.to()
+                                    && execute(pair, batch, range.to(), versions.earlierName(), listener));
         }
         newKinds.entrySet().stream()
                 .limit(SEARCHES_MAX)
@@ -81,46 +71,23 @@ public final class VersionReplay {
         return findings;
     }
 
-    private void compare(VersionPair pair, ReplayStart start)
-            throws IOException, DamagedDataException, ReplayException {
-        SnapshotName snapshot = start.snapshot();
-        if (snapshot != null) {
-            SnapshotFile.read(
-                    snapshot.file(), SnapshotFile.Identity.of(data.identity()), pair.replica()::restoreSnapshot);
-        }
-        pair.onRestored(Math.max(0, range.from() - 1));
-        listener.onStart(start);
-        if (!data.log().isEmpty() && start.sequence() < range.to()) {
-            data.log().read(start.index() + 1, start.survey().lastIndex(), batch -> onBatch(pair, batch));
-        }
-        if (failure != null) {
-            throw failure;
-        }
-    }
-
-    /** Executes an entry; returns false to stop. */
-    private boolean onBatch(VersionPair pair, InputBatch batch) {
-        CheckpointMismatch mismatch;
+    /** Returns false if the entry ends the comparison. */
+    private static boolean execute(VersionPair pair, InputBatch batch, long to, String name, ReplayListener listener) {
         try {
-            mismatch = pair.execute(batch, range.to());
+            CheckpointMismatch mismatch = pair.execute(batch, to);
+            if (mismatch != null) {
+                throw new ReplayException(
+                        Kind.STATE_MACHINE,
+                        "variant " + name + " does not reproduce the group's results up to sequence "
+                                + mismatch.sequence() + "; use a variant that does as the baseline");
+            }
+            return true;
         } catch (ExecutionException e) {
-            failure = new ReplayException(
-                    Kind.STATE_MACHINE, "variant " + versions.earlierName() + ": " + e.getMessage(), e);
-            return false;
+            throw new ReplayException(Kind.STATE_MACHINE, "variant " + name + ": " + e.getMessage(), e);
         } catch (VersionException e) {
             listener.onNote("the comparison ends at index " + batch.index() + ", where the group switched to version "
                     + e.version());
             return false;
         }
-        if (mismatch != null) {
-            failure = new ReplayException(
-                    Kind.STATE_MACHINE,
-                    "variant " + versions.earlierName()
-                            + " does not reproduce the group's results up to sequence " + mismatch.sequence()
-                            + "; use a variant that does as the baseline");
-            return false;
-        }
-        listener.onProgress(batch.index(), pair.replica().sequence());
-        return pair.replica().sequence() < range.to();
     }
 }

@@ -243,8 +243,8 @@ final class HandoverTest {
             assertThat(ledgers.calls).noneMatch(call -> call.startsWith("convert"));
 
             ComparedVersions versions = new ComparedVersions(ledgers.first, "v1", ledgers.second, "v2");
-            VersionReplay comparison = new VersionReplay(data, versions, ReplayedGroup.FROM_FIRST, 1 << 10, recorder);
-            assertThat(comparison.run().report().getIntended()).isEqualTo(10);
+            var comparison = VersionReplay.run(data, versions, ReplayedGroup.FROM_FIRST, 1 << 10, recorder);
+            assertThat(comparison.report().getIntended()).isEqualTo(10);
         }
         assertThat(ledgers.open).isEmpty();
     }

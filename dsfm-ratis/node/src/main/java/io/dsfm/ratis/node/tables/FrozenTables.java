@@ -11,6 +11,7 @@ import io.dsfm.ratis.proto.TableRow;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
     static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
     /** The service keeps the messages of timers in one table for each type, and the replica keeps their deadlines. */
-    private static final String TIMER_PREFIX = "$timer:";
+    static final String TIMER_PREFIX = "$timer:";
 
     private static final int TIMER_KEY_BYTES = 2 * Long.BYTES;
     private static final int PAGE_ROWS_MAX = 2_000;
@@ -84,22 +85,28 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
     }
 
     /** The catalog starts with its format, the names of the tables, and their types. */
+    static List<TableInfo.Builder> declared(ByteString catalog) throws IOException {
+        DataInputStream in = new DataInputStream(catalog.substring(1).newInput());
+        List<TableInfo.Builder> all = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            all.add(TableInfo.newBuilder().setName(in.readUTF()));
+        }
+        for (TableInfo.Builder table : all) {
+            table.setKeyType(in.readUTF()).setRowType(in.readUTF());
+        }
+        return all;
+    }
+
     private List<TableInfo> tables() throws IOException {
         TablePage summary = rows.summary();
-        DataInputStream in =
-                new DataInputStream(summary.getCatalog().substring(1).newInput());
-        TablePage.Builder all = TablePage.newBuilder();
-        for (int left = in.readInt(); left > 0; left--) {
-            all.addTablesBuilder().setName(in.readUTF());
-        }
-        for (TableInfo.Builder table : all.getTablesBuilderList()) {
-            table.setKeyType(in.readUTF()).setRowType(in.readUTF());
+        List<TableInfo.Builder> all = declared(summary.getCatalog());
+        for (TableInfo.Builder table : all) {
             summary.getTablesList().stream()
                     .filter(size -> size.getName().equals(table.getName()))
                     .forEach(table::mergeFrom);
             table.setIncomplete(table.getRowType().equals("dsfm.IndexEntry") && !isComplete(table.getName()));
         }
-        return all.build().getTablesList();
+        return all.stream().map(TableInfo.Builder::build).toList();
     }
 
     /** The service's class {@code IndexRows} defines the status: a phase, from 2 on if filled, and a version. */

@@ -3,8 +3,11 @@ package io.dsfm.ratis.replay.stored;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.log.SkipFile;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import java.io.Closeable;
@@ -16,6 +19,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Read-only access to a node's data directory, or to a copy of one.
@@ -45,11 +49,8 @@ public record StoredData(Path directory, DataIdentity identity, List<SnapshotNam
                 // List the snapshots first. The log then connects to at least one of them, even after a concurrent
                 // purge.
                 List<SnapshotName> snapshots = snapshots(storage);
-                return new StoredData(
-                        directory,
-                        identity,
-                        snapshots,
-                        StoredLog.open(storage.segments(), SkipFile.read(storage.path())));
+                StoredLog log = new StoredLog(SkipFile.read(storage.path()), OpenSegments.in(storage.segments()));
+                return new StoredData(directory, identity, snapshots, log);
             } catch (NoSuchFileException e) {
                 if (attempt == OPEN_ATTEMPTS) {
                     throw e;
@@ -101,7 +102,29 @@ public record StoredData(Path directory, DataIdentity identity, List<SnapshotNam
         return installed.isEmpty() ? storage.allSnapshots() : installed;
     }
 
-    static DamagedDataException damaged(Path file, String found) {
+    /** Returns the snapshots that the log continues from, newest first. Null stands for the initial state. */
+    public List<@Nullable SnapshotName> startingPoints() {
+        List<@Nullable SnapshotName> points = new ArrayList<>(snapshots);
+        points.removeIf(snapshot -> !log.isEmpty() && log.firstIndex() > snapshot.index() + 1);
+        if (log.isEmpty() ? snapshots.isEmpty() : log.firstIndex() == StoredLog.BEGINNING) {
+            points.add(null);
+        }
+        return points;
+    }
+
+    /** Verifies a snapshot, and returns its header. */
+    public SnapshotHeader header(SnapshotName snapshot) throws IOException {
+        SnapshotHeader[] header = {null};
+        var owner = SnapshotFile.Identity.of(identity);
+        SnapshotFile.read(snapshot.file(), owner, (version, in) -> header[0] = SnapshotHeader.readFrom(in));
+        return header[0];
+    }
+
+    public long newestSnapshotIndex() {
+        return snapshots.isEmpty() ? -1 : snapshots.get(0).index();
+    }
+
+    public static DamagedDataException damaged(Path file, String found) {
         return new DamagedDataException(
                 file,
                 found,

@@ -4,13 +4,13 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.segment.OpenSegments;
 import io.dsfm.ratis.raft.segment.SegmentFile.SegmentEnd;
 import io.dsfm.ratis.raft.segment.StoredEntry;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Path;
 
 /**
  * A node's Raft log, as far back as it is contiguous. All files are opened up front, so a running node cannot affect
@@ -26,7 +26,7 @@ public final class StoredLog implements Closeable {
     private final OpenSegments segments;
     private final Skips skips;
 
-    private StoredLog(OpenSegments segments, Skips skips) {
+    StoredLog(Skips skips, OpenSegments segments) {
         this.segments = segments;
         this.skips = skips;
     }
@@ -35,15 +35,6 @@ public final class StoredLog implements Closeable {
     public interface BatchReader {
         /** Called with the inputs of each entry; returns false to stop reading. */
         boolean onBatch(InputBatch batch);
-    }
-
-    /**
-     * Opens the segments in a directory.
-     *
-     * @throws java.nio.file.NoSuchFileException if the node has renamed or deleted one meanwhile
-     */
-    static StoredLog open(Path directory, Skips skips) throws IOException {
-        return new StoredLog(OpenSegments.in(directory), skips);
     }
 
     public boolean isEmpty() {
@@ -55,14 +46,20 @@ public final class StoredLog implements Closeable {
         return segments.firstIndex();
     }
 
-    /**
-     * Reads the log to its end, so that damage is found before anything is executed.
-     *
-     * @param fromIndex the first entry to read; at least {@link #firstIndex}
-     */
+    /** Returns the version at the start of the log, or {@code otherwise} if no entry records one. */
+    public int firstVersion(int otherwise) throws IOException, DamagedDataException {
+        int[] version = {Versions.ANY};
+        read(BEGINNING, Long.MAX_VALUE, batch -> {
+            version[0] = batch.versionBefore();
+            return version[0] == Versions.ANY;
+        });
+        return version[0] == Versions.ANY ? otherwise : version[0];
+    }
+
+    /** Reads the log from an index to its end, so that damage is found before anything is executed. */
     public LogSurvey survey(long fromIndex) throws IOException, DamagedDataException {
         long[] released = {0};
-        SegmentEnd end = read(fromIndex, batch -> {
+        SegmentEnd end = read(fromIndex, Long.MAX_VALUE, batch -> {
             for (Input input : batch.inputs()) {
                 if (input instanceof Input.Checkpoint checkpoint) {
                     released[0] = Math.max(released[0], checkpoint.sequence());
@@ -78,13 +75,10 @@ public final class StoredLog implements Closeable {
      *
      * @throws DamagedDataException if an entry is damaged
      */
-    public void read(long fromIndex, long throughIndex, BatchReader reader) throws IOException, DamagedDataException {
-        read(fromIndex, batch -> batch.index() <= throughIndex && reader.onBatch(batch));
-    }
-
-    private SegmentEnd read(long fromIndex, BatchReader reader) throws IOException, DamagedDataException {
+    public SegmentEnd read(long fromIndex, long throughIndex, BatchReader reader)
+            throws IOException, DamagedDataException {
         try {
-            return segments.read(fromIndex, entry -> deliver(entry, reader));
+            return segments.read(fromIndex, entry -> entry.index() <= throughIndex && deliver(entry, reader));
         } catch (DamagedSegmentException e) {
             throw StoredData.damaged(e.file(), e.found());
         }

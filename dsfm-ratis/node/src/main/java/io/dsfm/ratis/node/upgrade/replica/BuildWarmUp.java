@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.upgrade.replica;
 
+import io.dsfm.ratis.core.CopiedContext;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Output;
@@ -8,7 +9,6 @@ import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.upgrade.version.Handover;
 import io.dsfm.ratis.node.upgrade.version.Machines;
 import io.dsfm.ratis.node.upgrade.version.TrialFile;
-import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
@@ -41,10 +41,6 @@ final class BuildWarmUp {
     private final Output output;
     private final TrialFile.Watcher watcher;
     private long sequence;
-
-    private record Context(
-            long index, long sequence, long timestampNanos, long clientId, boolean isReplay, int activeVersion)
-            implements InputContext {}
 
     BuildWarmUp(EntryFeed feed, int outputBytesMax, TrialFile.Watcher watcher) {
         this.feed = feed;
@@ -106,7 +102,7 @@ final class BuildWarmUp {
                     watcher.onChunk();
                     output.begin(true);
                     machine.execute(
-                            new Context(index, ++sequence, timestampNanos, submit.clientId(), true, version),
+                            new CopiedContext(index, ++sequence, timestampNanos, submit.clientId(), "", true, version),
                             ByteBuffer.wrap(batch.bytes(), submit.offset(), submit.length())
                                     .slice()
                                     .asReadOnlyBuffer(),

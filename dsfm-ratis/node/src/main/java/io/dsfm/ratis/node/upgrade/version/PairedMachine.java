@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.upgrade.version;
 
+import io.dsfm.ratis.core.CopiedContext;
 import io.dsfm.ratis.core.Output;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
@@ -102,7 +103,7 @@ final class PairedMachine implements StateMachine {
     }
 
     private InputContext forSecond(InputContext context) {
-        return new SecondContext(
+        return new CopiedContext(
                 context.index(),
                 context.sequence(),
                 context.timestampNanos(),
@@ -111,16 +112,6 @@ final class PairedMachine implements StateMachine {
                 context.isReplay(),
                 secondVersion);
     }
-
-    private record SecondContext(
-            long index,
-            long sequence,
-            long timestampNanos,
-            long clientId,
-            String caller,
-            boolean isReplay,
-            int activeVersion)
-            implements InputContext {}
 
     private interface Call {
         void on(StateMachine machine, Output buffer);

@@ -60,6 +60,10 @@ public final class ProviderVersions implements Versions {
         return create(first(usable().stream(), version), version);
     }
 
+    public StateMachineProvider running() {
+        return ran.get(current);
+    }
+
     /** Unlike on a node, any build that the user supplies may run, because a replay exists to try them. */
     private List<StateMachineProvider> usable() {
         return builds.stream()

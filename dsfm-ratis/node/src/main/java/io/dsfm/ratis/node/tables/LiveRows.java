@@ -1,0 +1,123 @@
+package io.dsfm.ratis.node.tables;
+
+import com.google.protobuf.ByteString;
+import io.dsfm.ratis.jar.JarMachine;
+import io.dsfm.ratis.node.api.ApiPorts;
+import io.dsfm.ratis.node.api.TableFormat;
+import io.dsfm.ratis.proto.TableInfo;
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.Transferable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current rows of a service in an offline replay. The machine takes over its own state, as in an upgrade, with this
+ * class between it and its store. The service's classes {@code SharedState} and {@code StoreBridge} have the protocol,
+ * which every version of that library speaks.
+ *
+ * <p>Threading: the machine's thread.
+ */
+@SuppressWarnings("unchecked") // The protocol fixes the types.
+public final class LiveRows implements Function<Object[], Object> {
+    private static final int CATALOG = 2;
+
+    private static final int STORE = 5;
+    private static final int PAGE_ROWS = 256;
+
+    /** Empty unless the machine is a service. */
+    public final Map<String, TableInfo> tables = new TreeMap<>();
+
+    private final StateMachine machine;
+    private TableFormat format;
+    private Function<Object[], Object> store;
+    private boolean isClosed;
+    private Supplier<String> timer;
+
+    /** Returns {@code last} if it still shows this machine. A failed migration replaces the store but not the machine. */
+    public static LiveRows of(@Nullable LiveRows last, StateMachine machine, StateMachineProvider build) {
+        try {
+            return last != null && last.machine == machine && !last.isClosed ? last : new LiveRows(machine, build);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private LiveRows(StateMachine machine, StateMachineProvider build) throws IOException {
+        this.machine = machine;
+        Transferable service = JarMachine.transferable(machine);
+        if (service != null && service.state() instanceof List<?> parts && parts.indexOf("dsfm-service/1") == 0) {
+            ByteString catalog = ByteString.copyFrom((byte[]) parts.get(CATALOG));
+            format = ApiPorts.tableFormat(TablePage.newBuilder()
+                    .setCatalog(catalog)
+                    .setSchema(ByteString.copyFrom(build.schema()))
+                    .build());
+            FrozenTables.declared(catalog).forEach(table -> tables.put(table.getName(), table.build()));
+            Object given = ((Supplier<?>) parts.get(STORE)).get();
+            store = given instanceof LiveRows earlier ? earlier.store : (Function<Object[], Object>) given;
+            List<Object> state = new ArrayList<>(parts);
+            state.set(STORE, (Supplier<?>) () -> this);
+            service.takeOver(build.specificationVersion(), state);
+        }
+    }
+
+    /** Passes on a call of the machine. */
+    @Override
+    public Object apply(Object[] call) {
+        Object result = store.apply(call);
+        isClosed |= call[0].equals("close");
+        // A timer's first write deletes its message.
+        if (timer == null
+                && result instanceof byte[] message
+                && call[1] instanceof String table
+                && table.startsWith(FrozenTables.TIMER_PREFIX)) {
+            String type = table.substring(FrozenTables.TIMER_PREFIX.length());
+            timer = () -> " " + type + " " + format.row(type, message);
+        }
+        return result;
+    }
+
+    public void beforeTimer() {
+        timer = null;
+    }
+
+    /** Describes the timer that has just fired. */
+    public String timer(long id) {
+        return "timer " + id + (timer == null ? "" : timer.get());
+    }
+
+    public TableFormat format() {
+        return format;
+    }
+
+    /** Returns a row as JSON. */
+    public String json(String table, byte @Nullable [] row) {
+        return row == null ? "null" : format.row(tables.get(table).getRowType(), row);
+    }
+
+    public byte @Nullable [] get(String table, byte[] key) {
+        return (byte[]) store.apply(new Object[] {"get", table, key});
+    }
+
+    /** Passes on each key with its row, in key order. */
+    public void forEach(String table, BiConsumer<byte[], byte[]> reader) {
+        for (byte[] from = {}; from != null; ) {
+            var page = (List<byte[]>) store.apply(new Object[] {"scan", table, from, null, false, PAGE_ROWS});
+            from = null;
+            for (int i = 0; i < page.size(); i += 2) {
+                reader.accept(page.get(i), page.get(i + 1));
+                from = Arrays.copyOf(page.get(i), page.get(i).length + 1);
+            }
+        }
+    }
+}

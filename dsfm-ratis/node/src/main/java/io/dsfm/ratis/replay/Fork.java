@@ -1,0 +1,145 @@
+package io.dsfm.ratis.replay;
+
+import io.dsfm.ratis.core.CopiedContext;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.Output;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.TimerTable;
+import io.dsfm.ratis.core.TimerTable.Timer;
+import io.dsfm.ratis.node.tables.LiveRows;
+import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.node.upgrade.version.Machines;
+import io.dsfm.ratis.node.upgrade.version.StateTransfer;
+import io.dsfm.ratis.replay.ReplayException.Kind;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A copy of a replay's state machine on another build. It executes the same inputs with their original sequences and
+ * times, but has its own timers.
+ *
+ * <p>Threading: the replay's thread.
+ */
+public final class Fork implements AutoCloseable {
+    /** Time must pass between timers, or one that schedules itself without a delay would fire forever. */
+    private static final long TIMER_NANOS = 10_000;
+
+    private final TimerTable timers = new TimerTable();
+    private final Output output = new Output(HistoryReplay.OUTPUT_BYTES_MAX, timers);
+    private @Nullable StateMachine machine;
+    private StateMachineProvider build;
+    private Replica actual;
+    private LiveRows rows;
+    private int version;
+    private long nowNanos;
+
+    /** Starts while the replica is about to execute an input, which may be a timer that it has already removed. */
+    public void start(Replica replica, Timer next) {
+        actual = replica;
+        version = actual.version();
+        long[] pending = actual.timers(Long.MIN_VALUE, Long.MIN_VALUE, Integer.MAX_VALUE);
+        for (int i = 0; i < pending.length; i += 2) {
+            timers.schedule(pending[i + 1], pending[i]);
+        }
+        if (!next.equals(TimerTable.NONE)) {
+            timers.schedule(next.timerId(), next.deadlineNanos());
+        }
+    }
+
+    /** Continues with a build, which migrates the state if it has another version. Returns whether that is a change. */
+    public boolean use(StateMachineProvider next, int nextVersion) {
+        if (next.equals(build) && nextVersion == version) {
+            return false;
+        }
+        StateMachine before = machine;
+        machine = Builds.at(nextVersion, next, next.create());
+        try {
+            Builds.requireContinues(next, version, nextVersion);
+            StateTransfer.run(before == null ? actual.machine() : before, version, next, machine, nextVersion);
+        } catch (IOException e) {
+            String what = "version " + nextVersion + " rejects the state at sequence " + actual.sequence();
+            throw new ReplayException(Kind.NOT_FOUND, what + ": " + e.getMessage(), e);
+        } finally {
+            Machines.close(before);
+        }
+        build = next;
+        version = nextVersion;
+        rows = LiveRows.of(null, machine, build);
+        while (machine.hasBackgroundWork() && !actual.machine().hasBackgroundWork()) { // the log has no steps for it
+            step();
+        }
+        return true;
+    }
+
+    /** Fires the timers that are due, and that the group lacks because they precede its next one. */
+    public void fireOwnTimers(Timer next, BiConsumer<Long, byte[]> outputs) {
+        while (timers.first().deadlineNanos() < next.deadlineNanos()) {
+            long dueNanos = Math.max(timers.first().deadlineNanos(), nowNanos + TIMER_NANOS);
+            if (dueNanos > actual.timestampNanos()) {
+                return;
+            }
+            long id = timers.pollDue(dueNanos).timerId();
+            outputs.accept(id, call(ReplayedInput.timer(id), dueNanos));
+        }
+    }
+
+    /**
+     * Executes what the replica has just executed. Timers are matched by deadline, since one extra timer shifts all ids.
+     *
+     * @param next the replica's earliest timer before this input
+     * @return the output, or null if there is no such input here
+     */
+    public byte @Nullable [] mirror(ReplayedInput input, Outcome outcome, Timer next) {
+        if (!input.isTimer()) {
+            return outcome.isNewResult() ? call(input, actual.timestampNanos()) : null;
+        }
+        if (input.number() != next.timerId()) {
+            return outcome.isNewResult() && machine.hasBackgroundWork() ? step() : null;
+        }
+        Timer own = timers.pollDue(next.deadlineNanos());
+        return own != null && outcome.isNewResult()
+                ? call(ReplayedInput.timer(own.timerId()), actual.timestampNanos())
+                : null;
+    }
+
+    private byte[] step() {
+        return call(ReplayedInput.timer(StateMachine.BACKGROUND_TIMER_ID), actual.timestampNanos());
+    }
+
+    private byte[] call(ReplayedInput input, long timestampNanos) {
+        nowNanos = timestampNanos;
+        var context = new CopiedContext(
+                actual.lastIndex(), actual.sequence(), nowNanos, input.clientId(), input.caller(), true, version);
+        output.begin(!input.isTimer());
+        try {
+            if (input.isTimer()) {
+                rows.beforeTimer();
+                machine.onTimer(context, input.number(), output);
+            } else {
+                machine.execute(context, ByteBuffer.wrap(input.bytes()).asReadOnlyBuffer(), output);
+            }
+            return output.end();
+        } catch (RuntimeException e) {
+            throw new ReplayException(
+                    Kind.STATE_MACHINE, "the fixed build threw at sequence " + actual.sequence() + ": " + e, e);
+        }
+    }
+
+    /** Returns null before the first {@link #use}. */
+    public StateMachineProvider build() {
+        return build;
+    }
+
+    public LiveRows rows() {
+        return rows;
+    }
+
+    @Override
+    public void close() {
+        Machines.close(machine);
+    }
+}

@@ -1,0 +1,189 @@
+package io.dsfm.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.system.Workspace.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Questions about the past of a ledger that charges a cent too much for a transfer of 7, and is upgraded later. */
+@Timeout(600)
+final class HistoryIT {
+    private static final String DEBIT = "add(request.getFrom(), -request.getCents())";
+    private static final String WRONG_DEBIT =
+            "add(request.getFrom(), request.getCents() == 7 ? -8 : -request.getCents())";
+    private static final String MIGRATION = "@Migration public void migrate(int from) { add(1, 1000); } public Ledger(";
+
+    private static Workspace workspace;
+    private static Instant beforeBug;
+
+    /** The comments give the sequences. */
+    @BeforeAll
+    static void runTheLedger(@TempDir Path directory) throws Exception {
+        workspace = new Workspace(directory);
+        Files.createSymbolicLink(directory.resolve("lib"), Workspace.LIB);
+        Files.copy(Path.of("../../dsfm"), directory.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        LedgerJars jars = new LedgerJars(directory.resolve("build"));
+        build(jars, "bug.jar", 1, code -> code.replace(DEBIT, WRONG_DEBIT));
+        build(jars, "fixed.jar", 1, code -> code);
+        build(jars, "second.jar", 2, code -> code.replace("public Ledger(", MIGRATION));
+        String twice = "context.schedule(Duration.ofMillis(1), request.getTransfer()); long timer =";
+        build(
+                jars,
+                "timers.jar",
+                3,
+                code -> code.replace("public Ledger(", MIGRATION).replace("long timer =", twice));
+        String address = "127.0.0.1:" + Workspace.freePort();
+        workspace.write("n1.yaml", """
+                group: ledger
+                node: n1
+                data-directory: data
+                application: ledger
+                deploy: on
+                variants: [{variant: heap, jar: bug.jar}]
+                members: [{node: n1, raft-address: '127.0.0.1:%d', client-address: '%s'}]
+                """.formatted(Workspace.freePort(), address));
+        try (Program node = start("node --no-warm-up --config n1.yaml")) {
+            try (GroupClient client = GroupClient.connect(ClientOptions.builder(address)
+                    .deadline(Duration.ofMinutes(2))
+                    .build())) {
+                for (int id = 1; id <= 4; id++) {
+                    beforeBug = Instant.EPOCH.plusNanos(
+                            call(client, "Open", id, 100).timestampNanos()); // 1 to 4
+                }
+                call(client, "Transfer", 1, 2, 7); // 5
+                call(client, "Transfer", 1, 99, 5); // 6, rejected after the debit
+                call(client, "Transfer", 3, 2, 7); // 7
+                call(client, "Open", 3, 666); // 8, closes the account
+                // 9 and 10: TransferLater {"transfer": {"from": 1, "to": 4, "cents": 3}, "seconds": 1}
+                client.submit(new Envelope("TransferLater", HexFormat.of().parseHex("0a060801100418031001")).encode())
+                        .get();
+                start("tail --from 10 --count 1 --deadline 2m --config n1.yaml").finish();
+                start("deploy second.jar --activate --no-shadow --max-pause 1m --deadline 2m --config n1.yaml")
+                        .finish();
+                call(client, "Transfer", 1, 2, 10); // 11
+                start("backup b --oldest --deadline 2m --config n1.yaml").finish();
+            }
+            node.process().destroy();
+            node.finish();
+        }
+    }
+
+    @Test
+    void historyHasCallsTimersAndMigrationsButNoRejectedCall() throws Exception {
+        List<JsonNode> changes = json("history accounts 1 --in b");
+
+        assertThat(changes)
+                .map(each -> each.get("sequence") + " " + each.get("kind").asText() + " " + each.at("/after/cents"))
+                .containsExactly("1 call 100", "5 call 92", "10 timer 89", "10 migration 1089", "11 call 1079");
+        assertThat(changes.get(2).get("call").asText()).contains("TransferRequest", "\"to\": 4");
+    }
+
+    @Test
+    void historyShowsTheChangedFieldsAndADeletion() throws Exception {
+        assertThat(start("history accounts 3 --from 7 --config n1.yaml").finish())
+                .contains("cents: 100 -> 92", "row: {\"id\":3,\"cents\":92} -> none", "changes=2");
+    }
+
+    @Test
+    void aTableIsReadAtATimeBeforeTheNewestSnapshot() throws Exception {
+        assertThat(start("table get accounts 1 --in data --at " + beforeBug).finish())
+                .contains("\"cents\": 100}", "at sequence 4");
+    }
+
+    @Test
+    void impactFollowsAnUpgradeAndOmitsARowThatConverged() throws Exception {
+        assertThat(impact("fixed.jar --from 5")).containsExactly("call 5", "call 7", "call 11", "row 1: 1079 1080");
+    }
+
+    @Test
+    void theGroupsOwnBuildHasNoImpactEvenFromATimer() throws Exception {
+        assertThat(impact("bug.jar --from 10")).isEmpty();
+    }
+
+    @Test
+    void aHigherVersionMigratesOnceAndFiresItsOwnTimers() throws Exception {
+        assertThat(impact("timers.jar --from 9"))
+                .containsExactly("call 9", "timer 10", "call 11", "row 1: 1079 1076", "row 4: 103 106");
+    }
+
+    @Test
+    void anInputThatIsNotKnownToBeCommittedIsNotHistory() throws Exception {
+        Path copy = workspace.directory().resolve("copy");
+        FileTree.copy(workspace.directory().resolve("data"), copy);
+        try (Stream<Path> files = Files.walk(copy)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                if (file.getParent().endsWith("stream")) { // only committed results are stored
+                    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) / 2));
+                } else if (file.getFileName().toString().startsWith("snapshot.")) {
+                    Files.delete(file);
+                }
+            }
+        }
+        try (Program table = start("table get accounts 1 --in copy --at 11")) {
+            assertThat(table.process().waitFor()).isEqualTo(1);
+            assertThat(table.output()).contains("the committed history ends before sequence 11");
+        }
+    }
+
+    @Test
+    void theDemoFindsTheAccountsThatARoundingBugChanged() throws Exception {
+        assertThat(start("demo --history").finish()).contains("PASSED: the restore", "PASSED: impact names exactly");
+    }
+
+    private static void build(LedgerJars jars, String name, int version, UnaryOperator<String> edit) throws Exception {
+        String open = "public Account open(OpenRequest request) {";
+        String close =
+                "if (request.getCents() == 666 && accounts.delete(request.getId())) return Account.getDefaultInstance();";
+        Path jar = jars.edited(version, proto -> proto, code -> edit.apply(code).replace(open, open + close));
+        Files.move(jar, workspace.directory().resolve(name));
+    }
+
+    private static Result call(GroupClient client, String method, long... values) {
+        return client.submit(LedgerLoad.request(method, values)).join();
+    }
+
+    private static Stream<String> impact(String arguments) throws Exception {
+        return json("impact --in b --with " + arguments).stream()
+                .map(each -> each.has("key")
+                        ? "row " + each.get("key") + ": " + each.at("/actual/cents") + " " + each.at("/fixed/cents")
+                        : each.get("kind").asText() + " " + each.get("sequence"));
+    }
+
+    private static List<JsonNode> json(String arguments) throws Exception {
+        start(arguments + " --json >out").finish();
+        return new ObjectMapper()
+                .readerFor(JsonNode.class)
+                .<JsonNode>readValues(workspace.directory().resolve("out").toFile())
+                .readAll();
+    }
+
+    private static Program start(String arguments) throws IOException {
+        return workspace.start(
+                Map.of("DSFM_CACHE", "off", "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
+                "bash",
+                "-c",
+                "exec ./dsfm " + arguments);
+    }
+}
