@@ -74,8 +74,8 @@ final class TicketingIT {
 
     @Test
     void sellsNoSeatTwiceThroughADeployALeaderKillAndARollback() throws Exception {
-        Path first = TicketingJar.write(Ticketing.class, directory.resolve("ticketing-1.jar"));
-        TicketingJar.write(IndexedTicketing.class, directory.resolve("ticketing-2.jar"));
+        Path first = ServiceJar.write(Ticketing.class, directory.resolve("ticketing-1.jar"));
+        ServiceJar.write(IndexedTicketing.class, directory.resolve("ticketing-2.jar"));
         try (LedgerProject created =
                 new LedgerProject(directory, LedgerProject.install(directory.resolve("home")), "ticketing", first)) {
             project = created;

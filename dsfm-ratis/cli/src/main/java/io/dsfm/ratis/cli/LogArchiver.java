@@ -85,9 +85,7 @@ final class LogArchiver {
                 become(false);
                 return false;
             }
-            for (LogChunk unrecorded : archive.chunks(head.index(), chunk -> false)) {
-                head = head.after(unrecorded);
-            }
+            head = archive.completed(head);
         }
         Optional<Source> leader = feed.leader();
         if (leader.isPresent() && leader.get().offer().getForeign()) {

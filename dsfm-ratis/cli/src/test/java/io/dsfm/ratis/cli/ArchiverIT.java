@@ -185,9 +185,8 @@ final class ArchiverIT {
         assertThat(once().exitCode()).isZero();
         restartNode(config("restored", "restored-2"));
         requireRefusal(); // a shorter log
-        for (int i = 0; i < ROUND; i++) {
-            submit(1);
-        }
+        long archived = Archive.open(folder.toString()).head().index();
+        await(() -> submit().index() > archived);
         requireRefusal(); // another term
     }
 
@@ -205,6 +204,7 @@ final class ArchiverIT {
                 data-directory: %s
                 application: echo
                 variants: [plain]
+                limits: {input-bytes: 4KiB, entry-bytes: 16KiB}
                 snapshots: {kept: 1, segment-bytes: 64KiB}
                 members: [{node: n1, raft-address: '127.0.0.1:%d', client-address: '%s'}]
                 """.formatted(group, data, ports.get(1), address()))
@@ -225,15 +225,11 @@ final class ArchiverIT {
     }
 
     private Result submit() throws Exception {
-        return submit(ROUND);
-    }
-
-    private Result submit(int count) throws Exception {
         try (GroupClient client = GroupClient.connect(
                 ClientOptions.builder(address()).deadline(TIMEOUT).build())) {
             for (int i = 1; ; i++) {
                 var result = client.submit(("input " + i + " ".repeat(1000)).getBytes(UTF_8));
-                if (i == count) {
+                if (i == ROUND) {
                     return result.get();
                 } else if (i % 20 == 0) {
                     result.get();

@@ -40,6 +40,8 @@ final class ServiceUnitTest {
         String unit = Files.readString(UNIT);
 
         assertThat(verify(unit)).isEmpty();
+        assertThat(verify(Files.readString(UNIT.resolveSibling("dsfm-archive@.service"))))
+                .isEmpty();
         assertThat(verify(unit.replace("KillMode=mixed", "KillMode=gentle"))).contains("gentle");
     }
 

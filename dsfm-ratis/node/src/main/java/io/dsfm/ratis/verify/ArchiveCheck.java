@@ -40,7 +40,7 @@ public final class ArchiveCheck {
     /** Runs the check. With {@code builds}, it also replays, on those or else on the archive's jars. */
     public Findings run(@Nullable List<StateMachineProvider> builds) throws IOException, RestoreException {
         long identity = archive.identity();
-        ArchiveHead head = archive.head();
+        ArchiveHead head = archive.completed(archive.head());
         List<ArchivedSnapshot> snapshots = archive.snapshots();
         if (snapshots.isEmpty()) {
             damage.add(new Finding("there is no snapshot, so nothing can be restored", "see the archiver's log"));
@@ -63,7 +63,8 @@ public final class ArchiveCheck {
                         Instant.ofEpochMilli(Math.max(range.throughMillis(), isComplete ? head.throughMillis() : 0));
                 parts.add("restorable: from " + snapshots.get(first) + " to " + end);
                 first = i + 1;
-                if (!isComplete) {
+                if (!isComplete && range.throughIndex() < head.index()) { // a snapshot may be ahead of the log
+
                     damage.add(new Finding(
                             "the log has a gap from " + end + " to " + (next == null ? "its end" : next),
                             "only the listed ranges can be restored; the archiver's log says whether it fell behind"));
@@ -85,7 +86,7 @@ public final class ArchiveCheck {
         List<LogChunk> intact = new ArrayList<>();
         long index = snapshot.index();
         long timestampNanos = snapshot.timestampNanos();
-        for (LogChunk chunk : archive.chunks(index, each -> endIndex > 0 && each.index() >= endIndex)) {
+        for (LogChunk chunk : archive.chunks(index, each -> each.index() >= endIndex)) {
             boolean isIntact = check(
                     chunk.index() - 1,
                     () -> chunk.read(archive.store(), identity)
@@ -103,7 +104,7 @@ public final class ArchiveCheck {
                 archive,
                 snapshot,
                 intact,
-                endIndex > snapshot.index() ? Math.min(index, endIndex) : index,
+                Math.max(snapshot.index(), Math.min(index, endIndex)),
                 TimeUnit.NANOSECONDS.toMillis(timestampNanos));
     }
 

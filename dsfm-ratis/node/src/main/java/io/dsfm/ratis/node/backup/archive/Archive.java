@@ -125,6 +125,15 @@ public record Archive(ObjectStore store) {
         }
     }
 
+    /** Adds the chunks that were written after a head. */
+    public ArchiveHead completed(ArchiveHead head) throws IOException {
+        ArchiveHead end = head;
+        for (LogChunk chunk : chunks(head.index(), chunk -> false)) {
+            end = end.after(chunk);
+        }
+        return end;
+    }
+
     public void write(ArchiveHead head) throws IOException {
         put(HEAD, head.toString());
     }

@@ -55,16 +55,19 @@ public record ArchiveRange(
                             ? "the archive has no snapshot yet; see the archiver's log"
                             : "the archive starts after the requested moment, at " + snapshots.get(0));
         }
-        ArchivedSnapshot last = snapshots.stream()
+        long endIndex = snapshots.stream()
                 .filter(each -> !each.isAtOrBefore(until))
-                .findFirst()
-                .orElse(snapshots.get(snapshots.size() - 1));
-        long endIndex = last.isAtOrBefore(until) ? Long.MAX_VALUE : last.index();
+                .mapToLong(ArchivedSnapshot::index)
+                .min()
+                .orElse(Long.MAX_VALUE);
         ArchivedSnapshot nearest = early.get(early.size() - 1);
         List<LogChunk> chunks = archive.chunks(
                 (start == null ? early.get(0) : nearest).index(),
                 chunk -> chunk.index() >= endIndex || chunk.timestampNanos() > until.timestampNanos());
-        long completeIndex = nearest.index();
+        // The newest snapshot may be a moment ahead of the log.
+        long completeIndex = start == null && !chunks.isEmpty()
+                ? Math.min(nearest.index(), chunks.get(chunks.size() - 1).index())
+                : nearest.index();
         for (int i = chunks.size() - 1; start == null && i >= 0 && chunks.get(i).index() >= completeIndex; i--) {
             completeIndex = Math.min(completeIndex, chunks.get(i).afterIndex());
         }
@@ -73,8 +76,8 @@ public record ArchiveRange(
                 .filter(each -> each.index() >= firstIndex)
                 .findFirst()
                 .orElseThrow();
-        long throughIndex = Math.max(head.index(), last.index());
-        head = head.through(TimeUnit.NANOSECONDS.toMillis(last.timestampNanos()));
+        long throughIndex = Math.max(head.index(), first.index());
+        head = head.through(TimeUnit.NANOSECONDS.toMillis(first.timestampNanos()));
         if (!chunks.isEmpty()) {
             LogChunk end = chunks.get(chunks.size() - 1);
             head = head.after(end);
