@@ -20,6 +20,9 @@ final class InputExecutor {
 
     private static final long STEP_ID = StateMachine.BACKGROUND_TIMER_ID;
     private static final long STEP_INTERVAL_NANOS = 3_000_000L;
+    /** Steps get at most one part in this many of the time, however slow they are. */
+    private static final int STEP_TIME_DIVISOR = 5;
+
     private static final long SKIPPED_STEP_PAUSE_NANOS = 600_000_000_000L;
 
     private final MachineSlot slot;
@@ -41,6 +44,7 @@ final class InputExecutor {
     private long stepNanos = TimerTable.NO_DEADLINE;
 
     MachineCall.Listener calls = MachineCall.Listener.NONE;
+    LongSupplier stepClock = () -> 0;
 
     InputExecutor(
             MachineSlot slot,
@@ -316,9 +320,12 @@ final class InputExecutor {
             cursor.nextInput(InputContext.NO_CLIENT, "");
             output.begin(false);
             calls.onEnter(MachineCall.Kind.TIMER);
+            long startNanos = isStep ? stepClock.getAsLong() : 0;
             byte[] encoded = slot.onTimer(cursor, timer, output);
             if (isStep) {
                 askForWork();
+                stepNanos = Math.max(
+                        stepNanos, cursor.timestampNanos() + STEP_TIME_DIVISOR * (stepClock.getAsLong() - startNanos));
             }
             calls.onExit();
             Response response = cursor.respond(timer.timerId(), 0, encoded);

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -245,6 +246,11 @@ public final class Replica implements AutoCloseable {
         } finally {
             inputs.calls.onExit();
         }
+    }
+
+    /** Spaces background steps by how long they take on this clock. It affects only when the leader asks for one. */
+    public void paceSteps(LongSupplier nanoClock) {
+        inputs.stepClock = nanoClock;
     }
 
     /** Sets the listener for the calls of the state machine. */

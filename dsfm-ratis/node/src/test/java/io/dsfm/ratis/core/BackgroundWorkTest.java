@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -53,6 +54,17 @@ class BackgroundWorkTest {
 
         assertThat(replica.nextDeadlineNanos()).isLessThan(Long.MAX_VALUE);
         assertThat(execute(0, FIRE)).containsExactly(STEP);
+    }
+
+    @Test
+    void leavesMostOfTheTimeToInputsWhenStepsAreSlow() {
+        AtomicLong clock = new AtomicLong();
+        replica.paceSteps(() -> clock.addAndGet(10_000_000));
+
+        execute(0, FIRE);
+        assertThat(replica.nextDeadlineNanos()).isEqualTo(50_000_000);
+        execute(0, FIRE);
+        assertThat(replica.nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

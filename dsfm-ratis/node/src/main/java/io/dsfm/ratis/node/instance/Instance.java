@@ -380,6 +380,7 @@ public final class Instance implements Runnable {
         MachineCall.Kind unfinished = MachineCall.Kind.CALL;
         try {
             try {
+                replica.paceSteps(System::nanoTime);
                 mismatch = replica.executePacked(batch, writer.ofEntry(replica, isReplay));
             } finally {
                 unfinished = own.unwind(); // first, because an abandoned thread must not handle its exception
