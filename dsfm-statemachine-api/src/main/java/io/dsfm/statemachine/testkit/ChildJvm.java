@@ -2,8 +2,6 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.File;
@@ -15,11 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,20 +49,31 @@ final class ChildJvm implements AutoCloseable {
     private final DataOutputStream out;
     private final DataInputStream in;
     private final List<Observation> observations = new ArrayList<>();
-    private final List<String> variants;
+    private final List<StateMachineProvider> providers;
     private final Set<String> excusedFiles = new HashSet<>();
     private List<String> allowed = List.of();
-    private String settings = "";
+    private final String settings;
 
     private ChildJvm(
-            JvmSettings jvmSettings, Duration timeout, List<String> variants, Path directory, Process process) {
+            JvmSettings jvmSettings,
+            List<StateMachineProvider> providers,
+            Map<String, String> environment,
+            Duration timeout)
+            throws IOException {
         this.jvmSettings = jvmSettings;
-        this.variants = variants;
+        this.providers = providers;
         this.timeout = timeout;
-        this.directory = directory;
-        this.process = process;
-        this.out = new DataOutputStream(new BufferedOutputStream(process.getOutputStream()));
-        this.in = new DataInputStream(new BufferedInputStream(process.getInputStream()));
+        directory = Files.createTempDirectory("dsfm-testkit-").toRealPath();
+        Files.createDirectories(directory.resolve("tmp"));
+        ProcessBuilder builder = new ProcessBuilder(command(jvmSettings, directory))
+                .directory(Files.createDirectories(directory.resolve("work")).toFile())
+                .redirectError(directory.resolve("errors").toFile());
+        builder.environment().putAll(environment);
+        moveOptionsBeforeOurs(builder.environment());
+        process = builder.start();
+        out = new DataOutputStream(process.getOutputStream());
+        in = new DataInputStream(process.getInputStream());
+        settings = exchange("startup", TIMEOUT, this::introduce);
     }
 
     static ChildJvm start(JvmSettings jvmSettings, List<StateMachineProvider> providers) {
@@ -80,19 +92,7 @@ final class ChildJvm implements AutoCloseable {
             Map<String, String> environment,
             Duration timeout) {
         try {
-            Path directory = Files.createTempDirectory("dsfm-testkit-").toRealPath();
-            Files.createDirectories(directory.resolve("work"));
-            Files.createDirectories(directory.resolve("tmp"));
-            ProcessBuilder builder = new ProcessBuilder(command(jvmSettings, directory))
-                    .directory(directory.resolve("work").toFile())
-                    .redirectError(directory.resolve("errors").toFile());
-            builder.environment().putAll(environment);
-            moveOptionsBeforeOurs(builder.environment());
-            List<String> variants =
-                    providers.stream().map(StateMachineProvider::variant).toList();
-            ChildJvm other = new ChildJvm(jvmSettings, timeout, variants, directory, builder.start());
-            other.introduce(providers);
-            return other;
+            return new ChildJvm(jvmSettings, providers, environment, timeout);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start a child JVM: jvmSettings=" + jvmSettings, e);
         }
@@ -137,36 +137,24 @@ final class ChildJvm implements AutoCloseable {
         }
     }
 
-    private void introduce(List<StateMachineProvider> providers) throws IOException {
-        Deadline deadline = new Deadline(process, TIMEOUT);
-        try (deadline) {
-            out.writeInt(providers.size());
-            for (StateMachineProvider provider : providers) {
-                ProviderName.of(provider).writeTo(out);
-            }
-            out.flush();
-            skipToMagic();
-            settings = in.readUTF();
-        } catch (IOException e) {
-            throw broken(e, deadline, "startup");
+    /** Sends the providers' names, and returns the child's settings. */
+    private String introduce() throws IOException {
+        out.writeInt(providers.size());
+        for (StateMachineProvider provider : providers) {
+            ProviderName.of(provider).writeTo(out);
         }
-    }
-
-    private void skipToMagic() throws IOException {
+        out.flush();
         // The first byte of MAGIC does not recur in it, so no backtracking is needed.
         for (int matched = 0; matched < MAGIC.length; ) {
             byte next = in.readByte();
             matched = next == MAGIC[matched] ? matched + 1 : next == MAGIC[0] ? 1 : 0;
         }
+        return in.readUTF();
     }
 
     /** The locale, time zone and charset that the child JVM actually uses. */
     String settings() {
         return settings;
-    }
-
-    JvmSettings jvmSettings() {
-        return jvmSettings;
     }
 
     /** Exempts the methods whose names start with these prefixes, unless they are the JDK's, from watched runs. */
@@ -199,20 +187,12 @@ final class ChildJvm implements AutoCloseable {
      * @param isWatched whether to record the use of files, threads and sockets
      */
     Trace run(int variant, List<Step> steps, boolean isWatched) {
-        Deadline deadline = new Deadline(process, timeout);
-        try (deadline) {
+        String name = providers.get(variant).variant();
+        return exchange("the execution of " + steps.size() + " steps by '" + name + "'", timeout, () -> {
             out.writeInt(variant);
             out.writeBoolean(isWatched);
-            out.writeInt(allowed.size());
-            for (String prefix : allowed) {
-                out.writeUTF(prefix);
-            }
-            out.writeInt(steps.size());
-            for (Step step : steps) {
-                byte[] line = StepText.format(step).getBytes(StandardCharsets.UTF_8);
-                out.writeInt(line.length);
-                out.write(line);
-            }
+            writeTexts(out, allowed);
+            writeTexts(out, new Recording(steps).lines());
             out.flush();
             long[] digests = new long[in.readInt()];
             for (int i = 0; i < digests.length; i++) {
@@ -222,13 +202,28 @@ final class ChildJvm implements AutoCloseable {
             for (int left = in.readInt(); left > 0; left--) {
                 observations.add(new Observation(Check.valueOf(in.readUTF()), in.readInt(), in.readUTF()));
             }
-            for (int left = in.readInt(); left > 0; left--) {
-                excusedFiles.add(in.readUTF());
-            }
+            excusedFiles.addAll(readTexts(in));
             return trace;
-        } catch (IOException e) {
-            throw broken(e, deadline, "the execution of " + steps.size() + " steps by '" + variants.get(variant) + "'");
+        });
+    }
+
+    static void writeTexts(DataOutputStream out, Collection<?> values) throws IOException {
+        out.writeInt(values.size());
+        for (Object value : values) {
+            byte[] text = value.toString().getBytes(StandardCharsets.UTF_8);
+            out.writeInt(text.length);
+            out.write(text);
         }
+    }
+
+    static List<String> readTexts(DataInputStream in) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (int left = in.readInt(); left > 0; left--) {
+            byte[] text = new byte[in.readInt()];
+            in.readFully(text);
+            texts.add(new String(text, StandardCharsets.UTF_8));
+        }
+        return texts;
     }
 
     /** Files that the state machines left in the working or temporary directory. */
@@ -249,19 +244,32 @@ final class ChildJvm implements AutoCloseable {
         return left;
     }
 
-    private UncheckedIOException broken(IOException e, Deadline deadline, String what) {
-        String errors;
+    private interface Exchange<T> {
+        T run() throws IOException;
+    }
+
+    /** Kills the process if the exchange takes too long, which unblocks this thread. */
+    private <T> T exchange(String what, Duration limit, Exchange<T> exchange) {
+        CompletableFuture<Process> answered = new CompletableFuture<>();
+        answered.orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS).exceptionally(late -> process.destroyForcibly());
+        try {
+            return exchange.run();
+        } catch (IOException e) {
+            String fate = answered.isCompletedExceptionally() ? "hung and was killed after " + limit : "exited early";
+            String problem = "the child JVM " + fate + " during " + what;
+            throw new UncheckedIOException(problem + ": jvmSettings=" + jvmSettings + ", stderr: " + errors(), e);
+        } finally {
+            answered.complete(process);
+        }
+    }
+
+    private String errors() {
         try {
             process.destroyForcibly().waitFor();
-            errors = Files.readString(directory.resolve("errors"), StandardCharsets.ISO_8859_1);
-        } catch (IOException | InterruptedException other) {
-            errors = other.toString();
+            return Files.readString(directory.resolve("errors"), StandardCharsets.ISO_8859_1);
+        } catch (IOException | InterruptedException e) {
+            return e.toString();
         }
-        return new UncheckedIOException(
-                "the child JVM "
-                        + (deadline.isPassed() ? "hung and was killed after " + deadline.timeout() : "exited early")
-                        + " during " + what + ": jvmSettings=" + jvmSettings + ", stderr: " + errors,
-                e);
     }
 
     @Override

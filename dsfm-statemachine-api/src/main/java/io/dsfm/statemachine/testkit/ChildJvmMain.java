@@ -2,14 +2,12 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.ChildJvm.Observation;
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,23 +26,17 @@ final class ChildJvmMain {
 
     private static final int MAX_TEXT = 10_000;
 
-    private final DataInputStream in;
-    private final DataOutputStream out;
+    private final DataInputStream in = new DataInputStream(System.in);
+    private final DataOutputStream out = new DataOutputStream(new BufferedOutputStream(System.out));
     private final List<StateMachineProvider> providers = new ArrayList<>();
     /** Files that do not count as left behind. */
     private final Set<Path> excusedFiles = new HashSet<>();
 
-    private ChildJvmMain(DataInputStream in, DataOutputStream out) {
-        this.in = in;
-        this.out = out;
-    }
-
     /** Started by {@link ChildJvm}. */
     public static void main(String[] arguments) throws IOException {
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(System.out));
+        ChildJvmMain main = new ChildJvmMain();
         // Keep anything that the state machine prints out of the protocol stream.
         System.setOut(System.err);
-        ChildJvmMain main = new ChildJvmMain(new DataInputStream(new BufferedInputStream(System.in)), out);
         try {
             main.introduce();
             while (true) {
@@ -87,18 +79,10 @@ final class ChildJvmMain {
 
     private void run(int variant) throws IOException {
         boolean isWatched = in.readBoolean();
-        List<String> allowed = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            allowed.add(in.readUTF());
-        }
-        List<Step> steps = new ArrayList<>();
-        for (int left = in.readInt(); left > 0; left--) {
-            byte[] line = new byte[in.readInt()];
-            in.readFully(line);
-            steps.add(StepText.parse(new String(line, StandardCharsets.UTF_8)));
-        }
+        List<String> allowed = ChildJvm.readTexts(in);
+        List<Step> steps = ChildJvm.readTexts(in).stream().map(StepText::parse).toList();
         StateMachineProvider provider = providers.get(variant);
-        Variant named = new Variant(provider.variant(), provider);
+        Variant named = new Variant(provider);
         if (isWatched && canWatch()) {
             try (IoRecorder watch = new IoRecorder(provider, allowed)) {
                 write(Trace.of(named, steps, watch));
@@ -109,10 +93,7 @@ final class ChildJvmMain {
             write(Trace.of(named, steps));
             write(List.of());
         }
-        out.writeInt(excusedFiles.size());
-        for (Path file : excusedFiles) {
-            out.writeUTF(file.toString());
-        }
+        ChildJvm.writeTexts(out, excusedFiles);
         out.flush();
     }
 

@@ -54,6 +54,13 @@ final class CodeScan {
 
     /** A method. {@code isSetup} says that it was reached from a library's class initializer. */
     private record Node(String owner, String name, String descriptor, boolean isSetup) {
+        Optional<Method> methodIn(ClassFile file) {
+            return file.methods().stream()
+                    .filter(method ->
+                            method.name().equals(name) && method.descriptor().equals(descriptor))
+                    .findFirst();
+        }
+
         @Override
         public String toString() {
             return owner + "." + name;
@@ -102,19 +109,19 @@ final class CodeScan {
     private boolean isHosted;
 
     private CodeScan(Class<?> provider, Class<?> machine, List<String> allowed) {
-        this.loaders = loaders(machine, provider);
+        this.loaders = List.of(Libraries.loaderOf(machine), Libraries.loaderOf(provider));
         this.libraries = new Libraries(List.of(machine, provider));
         this.allowed = allowed;
     }
 
-    /**
-     * Returns the banned uses in a state machine and its provider, skipping names that start with an {@code allowed}
-     * prefix.
-     */
-    static List<Finding> scan(Class<?> provider, Class<?> machine, List<String> allowed) {
+    /** Scans a state machine and its provider, skipping names that start with an {@code allowed} prefix. */
+    static CodeScan of(Class<?> provider, Class<?> machine, List<String> allowed) {
         CodeScan scan = new CodeScan(provider, machine, allowed);
-        scan.start(provider.getName(), machine.getName());
-        return scan.findings;
+        // Scan the state machine first, so that its findings are not attributed to the provider.
+        scan.enter(machine.getName(), ENTRY_NAMES);
+        scan.enter(provider.getName(), Set.of(CREATE));
+        scan.follow();
+        return scan;
     }
 
     /** Scans a provider and its machines, or else the class that they host. */
@@ -124,10 +131,7 @@ final class CodeScan {
             scan.startHosted(provider.hostedClass());
             return scan;
         }
-        Class<?> machine = new Variant(provider.variant(), provider).machineClass();
-        CodeScan scan = new CodeScan(provider.getClass(), machine, allowed);
-        scan.start(provider.getClass().getName(), machine.getName());
-        return scan;
+        return of(provider.getClass(), new Variant(provider).machineClass(), allowed);
     }
 
     List<Finding> findings() {
@@ -161,28 +165,10 @@ final class CodeScan {
         follow();
     }
 
-    private static List<ClassLoader> loaders(Class<?>... types) {
-        return Stream.of(types)
-                .map(Class::getClassLoader)
-                .map(loader -> loader == null ? ClassLoader.getSystemClassLoader() : loader)
-                .distinct()
-                .toList();
-    }
-
-    private void start(String provider, String machine) {
-        // Scan the state machine first, so that its findings are not attributed to the provider.
-        enter(machine, ENTRY_NAMES);
-        enter(provider, Set.of(CREATE));
-        follow();
-    }
-
     /** Adds the named methods and the initializers of a class as entry points. */
     private void enter(String entered, Set<String> names) {
-        List<String> types = new ArrayList<>(List.of(entered));
-        for (int i = 0; i < types.size(); i++) {
-            String type = types.get(i);
+        for (String type : supertypes(entered)) {
             load(type).ifPresent(file -> {
-                types.addAll(file.supertypes());
                 for (Method method : file.methods()) {
                     if (names.contains(method.name())
                             || type.equals(entered) && method.name().startsWith("<")) {
@@ -198,12 +184,7 @@ final class CodeScan {
     private void follow() {
         while (!toVisit.isEmpty() && findings.size() < MAX_FINDINGS) {
             Node node = toVisit.remove();
-            load(node.owner())
-                    .flatMap(file -> file.methods().stream()
-                            .filter(method -> method.name().equals(node.name())
-                                    && method.descriptor().equals(node.descriptor()))
-                            .findFirst())
-                    .ifPresent(method -> visit(node, method));
+            load(node.owner()).flatMap(node::methodIn).ifPresent(method -> visit(node, method));
         }
     }
 
@@ -279,10 +260,7 @@ final class CodeScan {
     /** Follows a call into the type's own method, or into the inherited one. */
     private void resolve(String type, Node call, Node from) {
         load(type).ifPresent(file -> {
-            boolean isOwn = file.methods().stream()
-                    .anyMatch(method -> method.name().equals(call.name())
-                            && method.descriptor().equals(call.descriptor()));
-            if (isOwn) {
+            if (call.methodIn(file).isPresent()) {
                 reach(new Node(type, call.name(), call.descriptor(), call.isSetup()), from);
             } else {
                 file.supertypes().forEach(supertype -> resolve(supertype, call, from));

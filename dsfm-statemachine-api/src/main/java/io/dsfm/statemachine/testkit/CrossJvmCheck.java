@@ -2,10 +2,12 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.testkit.ChildJvm.Observation;
-import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** Repeats the run in child JVMs with different locales, time zones, charsets and identity hash codes. */
 final class CrossJvmCheck {
@@ -22,7 +24,7 @@ final class CrossJvmCheck {
     private final List<StateMachineProvider> providers;
     private final List<Step> steps;
     private final List<String> allowed;
-    private final List<String> notes = new ArrayList<>();
+    private final Set<String> notes = new LinkedHashSet<>();
     private int started;
 
     CrossJvmCheck(List<StateMachineProvider> providers, List<Step> steps, List<String> allowed) {
@@ -43,41 +45,30 @@ final class CrossJvmCheck {
 
     /** Notes on checks that could not be made. */
     List<String> notes() {
-        return notes;
+        return List.copyOf(notes);
     }
 
     /** Returns the first difference or banned action. */
     Optional<Found> check() {
-        List<Trace> here = new ArrayList<>();
-        for (StateMachineProvider provider : providers) {
-            here.add(Trace.of(new Variant(provider.variant(), provider), steps));
-        }
-        Optional<Found> found = check(JvmSettings.TURKISH, here, true);
-        if (found.isEmpty()) {
-            found = check(JvmSettings.PERSIAN, here, false);
-        }
-        BitSet salted = new BitSet();
+        Map<Integer, Trace> here = new TreeMap<>();
         for (int i = 0; i < providers.size(); i++) {
-            StateMachineProvider provider = providers.get(i);
-            salted.set(i, Diagnosis.usesSalted(new Variant(provider.variant(), provider)));
+            here.put(i, Trace.of(new Variant(providers.get(i)), steps));
         }
-        for (int left = salted.isEmpty() ? 0 : MORE_IF_SALTED; left > 0 && found.isEmpty(); left--) {
-            found = check(JvmSettings.SAME, here, false, salted);
+        Optional<Found> found =
+                check(JvmSettings.TURKISH, here, true).or(() -> check(JvmSettings.PERSIAN, here, false));
+        here.keySet().removeIf(i -> !Diagnosis.usesSalted(providers.get(i)));
+        for (int left = here.isEmpty() ? 0 : MORE_IF_SALTED; left > 0 && found.isEmpty(); left--) {
+            found = check(JvmSettings.SAME, here, false);
         }
         return found;
     }
 
-    private Optional<Found> check(JvmSettings jvmSettings, List<Trace> here, boolean isWatched) {
-        BitSet all = new BitSet();
-        all.set(0, providers.size());
-        return check(jvmSettings, here, isWatched, all);
-    }
-
-    private Optional<Found> check(JvmSettings jvmSettings, List<Trace> here, boolean isWatched, BitSet variants) {
+    /** {@code here} has the local trace of each variant to check, by its index among the providers. */
+    private Optional<Found> check(JvmSettings jvmSettings, Map<Integer, Trace> here, boolean isWatched) {
         started++;
         try (ChildJvm process = ChildJvm.start(jvmSettings, providers).allowing(allowed)) {
-            noteSettings(process);
-            for (int i = variants.nextSetBit(0); i >= 0; i = variants.nextSetBit(i + 1)) {
+            noteSettings(jvmSettings, process.settings());
+            for (int i : here.keySet()) {
                 Trace there = process.run(i, steps, isWatched);
                 int at = here.get(i).firstDifference(there);
                 if (at != Shrinker.NO_FAILURE) {
@@ -102,22 +93,14 @@ final class CrossJvmCheck {
         }
     }
 
-    private void note(String text) {
-        if (!notes.contains(text)) {
-            notes.add(text);
-        }
-    }
-
-    private void noteSettings(ChildJvm process) {
-        String settings = process.settings();
-        JvmSettings wanted = process.jvmSettings();
+    private void noteSettings(JvmSettings wanted, String settings) {
         if (!settings.contains(wanted.charset())
                 || !settings.contains(wanted.locale())
                 || !settings.contains(wanted.timeZone())) {
-            note("a child JVM did not apply all settings: wanted " + wanted + ", has " + settings);
+            notes.add("a child JVM did not apply all settings: wanted " + wanted + ", has " + settings);
         }
         if (!settings.contains(ChildJvmMain.WATCHES)) {
-            note("files, threads and sockets were not watched: this JVM has no Flight Recorder");
+            notes.add("files, threads and sockets were not watched: this JVM has no Flight Recorder");
         }
     }
 }

@@ -5,6 +5,7 @@ import io.dsfm.statemachine.testkit.TestKitFailure.Check;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Finds out why a variant produces different bytes when it executes the same steps again. */
 final class Diagnosis {
@@ -25,65 +26,38 @@ final class Diagnosis {
     private static final int MAX_STEPS = 100_000;
 
     private final List<StateMachineProvider> providers;
+    private final int place;
+    private final Variant variant;
+    private final List<Step> steps;
     private final boolean isInThisProcessOnly;
 
-    Diagnosis(List<StateMachineProvider> providers, boolean isInThisProcessOnly) {
+    /** Examines the variant whose index among the providers is {@code place}. */
+    Diagnosis(List<StateMachineProvider> providers, int place, List<Step> steps, boolean isInThisProcessOnly) {
         this.providers = providers;
+        this.place = place;
+        this.variant = new Variant(providers.get(place));
+        this.steps = steps;
         this.isInThisProcessOnly = isInThisProcessOnly || !CrossJvmCheck.canFind(providers);
     }
 
-    /** Returns the comparison that best explains a variant's nondeterminism, if there is any. */
-    Optional<RepeatCheck> diagnose(List<Step> steps) {
-        for (int i = 0; i < providers.size(); i++) {
-            Optional<RepeatCheck> found = diagnose(i, steps);
-            if (found.isPresent()) {
-                return found;
-            }
+    /** Returns the comparison that best explains the variant's nondeterminism, if there is any. */
+    Optional<RepeatCheck> diagnose() {
+        String what = "produces different bytes when it repeats the same inputs in this JVM";
+        String advice = "; look for clocks, random numbers, identity hash codes, or mutable static fields";
+        RepeatCheck here = RepeatCheck.here(Check.REPEATABILITY, variant, what + advice);
+        if (differs(here)) {
+            String byHashCodes = what + ", unless all identity hash codes are equal";
+            return Optional.of(isByHashCodes() ? RepeatCheck.here(Check.HASH_ORDER, variant, byHashCodes) : here);
         }
-        return Optional.empty();
-    }
-
-    Optional<RepeatCheck> diagnose(int place, List<Step> steps) {
-        Variant variant = new Variant(providers.get(place).variant(), providers.get(place));
-        RepeatCheck here = RepeatCheck.here(
-                Check.REPEATABILITY,
-                variant,
-                "produces different bytes when it repeats the same inputs in this JVM; look for clocks, random numbers,"
-                        + " identity hash codes, or mutable static fields");
-        if (differs(here, steps)) {
-            return Optional.of(
-                    isByHashCodes(place, steps)
-                            ? here.as(
-                                    Check.HASH_ORDER,
-                                    "produces different bytes when it repeats the same inputs in this JVM, unless all identity hash codes are equal")
-                            : here);
-        }
-        if (isInThisProcessOnly) {
-            return Optional.empty();
-        }
-        Optional<RepeatCheck> found = inAnyProcess(place, variant, steps);
-        if (found.isPresent()) {
-            return found;
-        }
-        for (JvmSettings jvmSettings : List.of(JvmSettings.TURKISH, JvmSettings.PERSIAN)) {
-            found = differing(place, variant, steps, jvmSettings);
-            if (found.isPresent()) {
-                return found;
-            }
-        }
-        return Optional.empty();
+        return isInThisProcessOnly
+                ? Optional.empty()
+                : inAnyProcess().or(() -> differing(JvmSettings.TURKISH)).or(() -> differing(JvmSettings.PERSIAN));
     }
 
     /** Repeats short runs more often, since a single random choice often matches by chance. */
-    private static boolean differs(RepeatCheck comparison, List<Step> steps) {
-        for (int left = Math.max(1, Math.min(MAX_COMPARISONS, MAX_STEPS / 10 / Math.max(1, steps.size())));
-                left > 0;
-                left--) {
-            if (comparison.firstDifference(steps) != Shrinker.NO_FAILURE) {
-                return true;
-            }
-        }
-        return false;
+    private boolean differs(RepeatCheck comparison) {
+        int times = Math.max(1, Math.min(MAX_COMPARISONS, MAX_STEPS / 10 / Math.max(1, steps.size())));
+        return IntStream.range(0, times).anyMatch(i -> comparison.firstDifference(steps) != Shrinker.NO_FAILURE);
     }
 
     /**
@@ -91,14 +65,11 @@ final class Diagnosis {
      * {@code Set.of} and {@code Map.of} differs. A small set has the same order in two JVMs half of the time, so this
      * may start many JVMs.
      */
-    private Optional<RepeatCheck> inAnyProcess(int place, Variant variant, List<Step> steps) {
-        boolean isSalted = usesSalted(variant);
+    private Optional<RepeatCheck> inAnyProcess() {
+        boolean isSalted = usesSalted(variant.provider());
         Optional<RepeatCheck> found = Optional.empty();
         for (int left = isSalted ? PROCESSES_IF_SALTED : PROCESSES; left > 0 && found.isEmpty(); left--) {
             found = compare(
-                    place,
-                    variant,
-                    steps,
                     JvmSettings.SAME,
                     isSalted ? Check.HASH_ORDER : Check.REPEATABILITY,
                     "produces different bytes in another JVM with the same settings; look for iteration over Set.of or Map.of,"
@@ -108,14 +79,14 @@ final class Diagnosis {
     }
 
     /** Whether the variant uses sets or maps whose iteration order differs between JVMs. */
-    static boolean usesSalted(Variant variant) {
-        return CodeScan.of(variant.provider(), List.of()).uses(SALTED);
+    static boolean usesSalted(StateMachineProvider provider) {
+        return CodeScan.of(provider, List.of()).uses(SALTED);
     }
 
-    private Optional<RepeatCheck> differing(int place, Variant variant, List<Step> steps, JvmSettings all) {
+    private Optional<RepeatCheck> differing(JvmSettings all) {
         record Part(Check check, JvmSettings only) {}
         String what = "produces different bytes in a JVM with ";
-        Optional<RepeatCheck> together = compare(place, variant, steps, all, Check.REPEATABILITY, what + all);
+        Optional<RepeatCheck> together = compare(all, Check.REPEATABILITY, what + all);
         if (together.isEmpty()) {
             return together;
         }
@@ -124,7 +95,7 @@ final class Diagnosis {
                 new Part(Check.TIME_ZONE, new JvmSettings("", all.timeZone(), "", "")),
                 new Part(Check.CHARSET, new JvmSettings("", "", all.charset(), "")),
                 new Part(Check.HASH_ORDER, new JvmSettings("", "", "", all.identityHashes())))) {
-            Optional<RepeatCheck> found = compare(place, variant, steps, part.only(), part.check(), what + part.only());
+            Optional<RepeatCheck> found = compare(part.only(), part.check(), what + part.only());
             if (found.isPresent()) {
                 together.get().close();
                 return found;
@@ -133,8 +104,7 @@ final class Diagnosis {
         return together;
     }
 
-    private Optional<RepeatCheck> compare(
-            int place, Variant variant, List<Step> steps, JvmSettings jvmSettings, Check check, String what) {
+    private Optional<RepeatCheck> compare(JvmSettings jvmSettings, Check check, String what) {
         RepeatCheck comparison = RepeatCheck.there(check, variant, place, what, ChildJvm.start(jvmSettings, providers));
         if (comparison.firstDifference(steps) != Shrinker.NO_FAILURE) {
             return Optional.of(comparison);
@@ -144,7 +114,7 @@ final class Diagnosis {
     }
 
     /** Whether the variant becomes deterministic when all identity hash codes are equal. */
-    private boolean isByHashCodes(int place, List<Step> steps) {
+    private boolean isByHashCodes() {
         if (isInThisProcessOnly) {
             return false;
         }
@@ -152,12 +122,8 @@ final class Diagnosis {
         try (ChildJvm process = ChildJvm.start(jvmSettings, providers)) {
             Trace first = process.run(place, steps, false);
             int most = Math.max(MIN_EXECUTIONS, Math.min(MAX_EXECUTIONS, MAX_STEPS / Math.max(1, steps.size())));
-            for (int times = 0; times < most; times++) {
-                if (first.firstDifference(process.run(place, steps, false)) != Shrinker.NO_FAILURE) {
-                    return false;
-                }
-            }
-            return true;
+            return IntStream.range(0, most)
+                    .allMatch(i -> first.firstDifference(process.run(place, steps, false)) == Shrinker.NO_FAILURE);
         }
     }
 }

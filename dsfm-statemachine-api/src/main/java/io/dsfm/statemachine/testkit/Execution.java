@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -31,7 +30,6 @@ final class Execution implements AutoCloseable {
     /** Snapshot sampling stays on one variant for this many inputs. */
     private static final int SAMPLES_IN_A_ROW = 8;
 
-    private final List<Variant> variants;
     private final SnapshotBudget exchangeBudget;
     private final SnapshotBudget sampleBudget;
     private final LogRunner log;
@@ -42,7 +40,6 @@ final class Execution implements AutoCloseable {
 
     private final List<UndoTrack> tracks = new ArrayList<>();
     private final List<FreezeTrack> freezes = new ArrayList<>();
-    private final List<StateIndex> states = new ArrayList<>();
     private final List<TextRules> texts = new ArrayList<>();
     private final SnapshotExchange exchange;
     private int restoredFor;
@@ -57,21 +54,20 @@ final class Execution implements AutoCloseable {
     /** Creates instances in their initial state. */
     Execution(List<Variant> variants, Predicate<byte[]> isRejection, Extent extent) {
         boolean isExhaustive = extent == Extent.ALL;
-        this.variants = variants;
         this.exchangeBudget = new SnapshotBudget(isExhaustive);
         this.sampleBudget = new SnapshotBudget(isExhaustive);
         this.log = new LogRunner(isRejection);
         this.at = log.position();
         this.exchange = new SnapshotExchange(variants);
         try {
-            start(isRejection, extent);
+            start(variants, isRejection, extent);
         } catch (Mismatch mismatch) {
             close();
             throw mismatch;
         }
     }
 
-    private void start(Predicate<byte[]> isRejection, Extent extent) {
+    private void start(List<Variant> variants, Predicate<byte[]> isRejection, Extent extent) {
         boolean isExhaustive = extent == Extent.ALL;
         for (Variant variant : variants) {
             TestInstance instance = new TestInstance(variant, 8 * originals.size());
@@ -82,12 +78,10 @@ final class Execution implements AutoCloseable {
             if (instance.isFreezable()) {
                 freezes.add(new FreezeTrack(instance, isExhaustive));
             }
-            StateIndex seen = new StateIndex();
-            states.add(seen);
-            tracks.add(new UndoTrack(instance, log, isRejection, sampleBudget, seen));
+            tracks.add(new UndoTrack(instance, log, isRejection, sampleBudget));
         }
         instances.addAll(originals);
-        restartTracks();
+        tracks.forEach(track -> track.restart(instances));
         requireSameStart();
     }
 
@@ -102,7 +96,11 @@ final class Execution implements AutoCloseable {
         } else if (step instanceof Step.Snapshot snapshot) {
             exchangeSnapshots(snapshot);
         } else if (step instanceof Step.Undo undo) {
-            track(undo.variant()).ifPresent(track -> undo(undo, track));
+            // The step may be for a variant that is not part of this execution.
+            tracks.stream()
+                    .filter(track -> track.isOf(undo.variant()))
+                    .findFirst()
+                    .ifPresent(track -> undo(undo, track));
         }
         freezes.forEach(FreezeTrack::onStep);
         return Digest64.append(stepDigest, originals.get(0).digest());
@@ -122,20 +120,10 @@ final class Execution implements AutoCloseable {
         }
         exchangeBudget.earn();
         sampleBudget.earn();
-        sampleSnapshot();
+        int sampled = (int) (log.position().sequence / SAMPLES_IN_A_ROW % tracks.size());
+        tracks.get(sampled).sampleOriginal();
         if (restoredFor > 0 && --restoredFor == 0) {
             dropRestored();
-        }
-    }
-
-    /** Samples one variant's snapshot, if the budget allows. */
-    private void sampleSnapshot() {
-        if (sampleBudget.hasRemaining()) {
-            int index = (int) (log.position().sequence / SAMPLES_IN_A_ROW % originals.size());
-            TestInstance instance = originals.get(index);
-            byte[] snapshot = instance.snapshot();
-            sampleBudget.spend(snapshot.length);
-            states.get(index).add(instance, snapshot);
         }
     }
 
@@ -149,9 +137,10 @@ final class Execution implements AutoCloseable {
             byte[] answer = instance.query(query);
             if (!Arrays.equals(first, answer)) {
                 String label = originals.get(0).label();
-                throw Mismatch.between(
+                throw new Mismatch(
                         Check.QUERY,
-                        Blame.of(instances, instance, (a, b) -> Arrays.equals(a.query(query), b.query(query))),
+                        Agreement.suspects(
+                                instances, instance, (a, b) -> Arrays.equals(a.query(query), b.query(query))),
                         "answers of '" + label + "' and '" + instance.label() + "' differ",
                         List.of(
                                 label + ": " + instance.format().formatAnswer(ByteBuffer.wrap(first)),
@@ -169,7 +158,7 @@ final class Execution implements AutoCloseable {
         stepDigest = Digest64.of(originals.get(0).snapshot());
         instances.addAll(exchange.run(originals, step.used(), log.position().sequence, exchangeBudget));
         restoredFor = step.future();
-        restartTracks();
+        tracks.forEach(track -> track.restart(instances));
     }
 
     private void undo(Step.Undo step, UndoTrack track) {
@@ -189,20 +178,8 @@ final class Execution implements AutoCloseable {
         }
     }
 
-    private Optional<UndoTrack> track(String variant) {
-        for (int i = 0; i < variants.size(); i++) {
-            if (variants.get(i).name().equals(variant)) {
-                return Optional.of(tracks.get(i));
-            }
-        }
-        // The step is for a variant that is not part of this execution.
-        return Optional.empty();
-    }
-
     private void settle() {
-        for (int i = 0; i < tracks.size(); i++) {
-            tracks.get(i).settle();
-        }
+        tracks.forEach(UndoTrack::settle);
     }
 
     private void dropRestored() {
@@ -210,17 +187,7 @@ final class Execution implements AutoCloseable {
             settle();
             instances.subList(originals.size(), instances.size()).clear();
             restoredFor = 0;
-            restartTracks();
-        }
-    }
-
-    private void restartTracks() {
-        for (int i = 0; i < tracks.size(); i++) {
-            Variant variant = variants.get(i);
-            tracks.get(i)
-                    .restart(instances.stream()
-                            .filter(instance -> instance.variant().equals(variant) && instance.isRevertible())
-                            .toList());
+            tracks.forEach(track -> track.restart(instances));
         }
     }
 
@@ -228,9 +195,9 @@ final class Execution implements AutoCloseable {
         TestInstance first = originals.get(0);
         for (TestInstance instance : originals) {
             if (instance.digest() != first.digest()) {
-                throw Mismatch.between(
+                throw new Mismatch(
                         Check.DIGEST,
-                        Blame.of(originals, instance, (a, b) -> a.digest() == b.digest()),
+                        Agreement.suspects(originals, instance, (a, b) -> a.digest() == b.digest()),
                         "digests of '" + first.label() + "' and '" + instance.label() + "' differ in the initial state",
                         List.of(
                                 first.label() + ": " + TestInstance.hex(first.digest()),

@@ -1,8 +1,8 @@
 package io.dsfm.statemachine.testkit;
 
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -67,37 +67,31 @@ final class ExtremeInputs {
     }
 
     private void addLong(byte[] bytes, int length, byte[] fill) {
-        int room = longest - bytes.length;
-        if (room > 0) {
-            add(inserted(bytes, bytes.length, Math.min(length, room), fill), Mutation.STRETCHED);
-            int more = Math.min(length, room);
+        int more = Math.min(length, longest - bytes.length);
+        if (more > 0) {
+            add(inserted(bytes, bytes.length, more, fill), Mutation.STRETCHED);
             List<LengthField> inside = lengthFields(bytes, more);
             if (!inside.isEmpty()) {
-                add(inside.get(random.below(inside.size())).stretched(bytes, more, fill), Mutation.STRETCHED);
+                add(inside.get(random.below(inside.size())).stretched(bytes, fill), Mutation.STRETCHED);
             }
         }
         steps.add(new Step.Snapshot(random.chance(1, 2), 1));
     }
 
     private void add(byte[] bytes, Mutation kind) {
-        steps.add(new Step.Input(Step.When.NEXT, clientId, bytes, kind));
+        steps.add(new Step.Input(Step.When.NEXT, clientId, bytes, kind, ""));
     }
 
-    /** One, two or four bytes that could be the big-endian length of the data after them. */
-    private record LengthField(int at, int width) {
+    /** One, two or four bytes that could be the big-endian length of the data after them, and how much it can grow. */
+    private record LengthField(int at, int width, int length, int added) {
 
-        byte[] stretched(byte[] bytes, int more, byte[] fill) {
-            long length = number(bytes, at, width);
-            int added = added(length, width, more);
-            byte[] longer = inserted(bytes, at + width + (int) length, added, fill);
-            write(longer, at, width, length + added);
+        byte[] stretched(byte[] bytes, byte[] fill) {
+            byte[] longer = inserted(bytes, at + width + length, added, fill);
+            for (int i = 0; i < width; i++) {
+                longer[at + i] = (byte) ((length + added) >>> 8 * (width - 1 - i));
+            }
             return longer;
         }
-    }
-
-    /** The number of bytes that can be added without overflowing the field. */
-    private static int added(long length, int width, int more) {
-        return (int) Math.min(more, (1L << 8 * width) - 1 - length);
     }
 
     /** All possible length fields; in text, almost every byte qualifies. */
@@ -105,28 +99,14 @@ final class ExtremeInputs {
         List<LengthField> fields = new ArrayList<>();
         for (int width = 1; width <= 4; width *= 2) {
             for (int at = 0; at + width < bytes.length; at++) {
-                long length = number(bytes, at, width);
-                int end = at + width + (int) Math.min(length, bytes.length);
-                if (length > 0 && end <= bytes.length && added(length, width, more) > 0) {
-                    fields.add(new LengthField(at, width));
+                long length = new BigInteger(1, bytes, at, width).longValue();
+                int added = (int) Math.min(more, (1L << 8 * width) - 1 - length);
+                if (length > 0 && at + width + length <= bytes.length && added > 0) {
+                    fields.add(new LengthField(at, width, (int) length, added));
                 }
             }
         }
         return fields;
-    }
-
-    private static long number(byte[] bytes, int at, int width) {
-        long number = 0;
-        for (int i = at; i < at + width; i++) {
-            number = number << 8 | bytes[i] & 0xff;
-        }
-        return number;
-    }
-
-    private static void write(byte[] bytes, int at, int width, long number) {
-        for (int i = 0; i < width; i++) {
-            bytes[at + i] = (byte) (number >>> 8 * (width - 1 - i));
-        }
     }
 
     private static byte[] inserted(byte[] bytes, int at, int count, byte[] fill) {
@@ -134,6 +114,6 @@ final class ExtremeInputs {
         for (int i = 0; i < count; i++) {
             result.put(fill[i % fill.length]);
         }
-        return result.put(Arrays.copyOfRange(bytes, at, bytes.length)).array();
+        return result.put(bytes, at, bytes.length - at).array();
     }
 }

@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -30,53 +32,41 @@ record FailureText(
     TestKitFailure failure(Trial.Found found, Check check, List<Step> steps, long executed, boolean isShrunk) {
         Mismatch mismatch = found.mismatch();
         Recording recording = new Recording(steps);
-        StringBuilder message = new StringBuilder();
-        message.append(check).append(": ").append(mismatch.getMessage()).append('\n');
-        line(message, "application", providers.get(0).application());
-        line(
-                message,
-                "variants",
-                providers.stream().map(StateMachineProvider::variant).collect(Collectors.joining(", ")));
-        line(message, "variant", mismatch.variant());
+        List<String> message = new ArrayList<>(List.of(check + ": " + mismatch.getMessage()));
+        message.add("  application: " + providers.get(0).application());
+        message.add("  variants: "
+                + providers.stream().map(StateMachineProvider::variant).collect(Collectors.joining(", ")));
+        message.add("  variant: " + mismatch.variant());
         Position position = found.position();
-        line(
-                message,
-                "at",
-                "sequence " + position.sequence + ", index " + position.index + ", timestamp "
-                        + position.timestampNanos);
+        message.add("  at: sequence " + position.sequence + ", index " + position.index + ", timestamp "
+                + position.timestampNanos);
         if (!steps.isEmpty() && found.step() >= 0) {
             describe(message, steps.get(Math.min(steps.size() - 1, found.step())));
         }
-        for (String detail : mismatch.details()) {
-            message.append("  ").append(shortened(detail)).append('\n');
-        }
+        mismatch.details().forEach(detail -> message.add("  " + shortened(detail)));
         if (!whole.isEmpty()) {
-            line(message, "whole run", wholeRun());
+            message.add("  whole run: " + wholeRun());
         }
         if (!repeatedBy.isEmpty()) {
-            line(message, "command", repeatedBy);
+            message.add("  command: " + repeatedBy);
         }
         if (steps.isEmpty()) {
-            line(message, "reproduce with", kit("") + ".run();");
+            message.add("  reproduce with: " + kit("") + ".run();");
         } else {
             stream(message, check, recording, executed, isShrunk, mismatch.setting());
         }
-        return new TestKitFailure(
-                check, mismatch.variant(), position.sequence, recording, message.toString(), mismatch.getCause());
+        String text = String.join("\n", message) + "\n";
+        return new TestKitFailure(check, mismatch.variant(), position.sequence, recording, text, mismatch.getCause());
     }
 
-    private void describe(StringBuilder message, Step step) {
+    private void describe(List<String> message, Step step) {
         Step inner = step instanceof Step.Try attempt ? attempt.logged() : step;
-        line(message, "step", shortened(StepText.format(step)));
+        message.add("  step: " + shortened(StepText.format(step)));
         if (inner instanceof Step.Input input) {
-            line(
-                    message,
-                    "input",
-                    shortened(HexFormat.of().formatHex(input.bytes()))
-                            + (input.kind() == Mutation.NONE
-                                    ? ""
-                                    : " (" + input.kind().text() + ")"));
-            line(message, "as text", shortened(asText(input.bytes())));
+            String mutation =
+                    input.kind() == Mutation.NONE ? "" : " (" + input.kind().text() + ")";
+            message.add("  input: " + shortened(HexFormat.of().formatHex(input.bytes())) + mutation);
+            message.add("  as text: " + shortened(asText(input.bytes())));
         }
     }
 
@@ -107,16 +97,12 @@ record FailureText(
     }
 
     private void stream(
-            StringBuilder message, Check check, Recording recording, long executed, boolean isShrunk, String setting) {
-        line(
-                message,
-                isShrunk ? "minimal counterexample" : "last steps (not enough to reproduce the failure)",
-                recording.size() + " of " + executed + " steps");
+            List<String> message, Check check, Recording recording, long executed, boolean isShrunk, String setting) {
+        String heading = isShrunk ? "minimal counterexample" : "last steps (not enough to reproduce the failure)";
+        message.add("  " + heading + ": " + recording.size() + " of " + executed + " steps");
         List<String> lines = recording.lines();
         for (int i = Math.max(0, lines.size() - MAX_LINES); i < lines.size(); i++) {
-            message.append("    ")
-                    .append(shortened(readable(recording.steps().get(i))))
-                    .append('\n');
+            message.add("    " + shortened(readable(recording.steps().get(i))));
         }
         if (isShrunk || whole.isEmpty()) {
             boolean fits = lines.stream().allMatch(line -> line.length() <= MAX_CHARACTERS);
@@ -124,9 +110,9 @@ record FailureText(
                     ? "Recording.of("
                             + lines.stream().map(line -> '"' + line + '"').collect(Collectors.joining(", ")) + ")"
                     : "Recording.read(java.nio.file.Path.of(\"" + save(check, recording) + "\"))";
-            line(message, "reproduce with", kit(setting) + ".replay(" + argument + ").run();");
+            message.add("  reproduce with: " + kit(setting) + ".replay(" + argument + ").run();");
         } else {
-            line(message, "reproduce with", wholeRun());
+            message.add("  reproduce with: " + wholeRun());
         }
     }
 
@@ -157,17 +143,12 @@ record FailureText(
 
     private static Path save(Check check, Recording recording) {
         try {
-            Path file = Files.createTempFile(
-                    "dsfm-testkit-" + check.name().toLowerCase(java.util.Locale.ROOT) + "-", ".inputs");
+            Path file = Files.createTempFile("dsfm-testkit-" + check.name().toLowerCase(Locale.ROOT) + "-", ".inputs");
             recording.write(file);
             return file;
         } catch (IOException e) {
             throw new UncheckedIOException("cannot save the counterexample", e);
         }
-    }
-
-    private static void line(StringBuilder message, String name, String value) {
-        message.append("  ").append(name).append(": ").append(value).append('\n');
     }
 
     private static String shortened(String text) {

@@ -3,6 +3,7 @@ package io.dsfm.statemachine.testkit;
 import io.dsfm.statemachine.Freezable;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Checks a {@link Freezable} instance: it freezes a view, lets some steps pass, and compares what the view writes with
@@ -33,12 +34,13 @@ final class FreezeTrack {
         void check(String since) {
             byte[] written = instance.snapshotOf(view);
             if (!Arrays.equals(expected, written)) {
-                throw Mismatch.exact(
-                        Check.SNAPSHOT,
-                        instance.label(),
-                        "after " + since + ", a frozen view of '" + instance.label()
-                                + "' differs from its snapshot at the freeze",
-                        StateIndex.difference("at the freeze", expected, "view", written));
+                throw new Mismatch(
+                                Check.SNAPSHOT,
+                                List.of(instance.label()),
+                                "after " + since + ", a frozen view of '" + instance.label()
+                                        + "' differs from its snapshot at the freeze",
+                                StateIndex.difference("at the freeze", expected, "view", written))
+                        .exact();
             }
             instance.release(view);
         }

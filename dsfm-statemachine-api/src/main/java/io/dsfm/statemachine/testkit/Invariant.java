@@ -2,7 +2,6 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
-import java.util.List;
 import java.util.function.Predicate;
 
 /** A property that every state must have. */
@@ -18,7 +17,7 @@ record Invariant(String name, Predicate<StateMachine> holds) {
             throw new Mismatch(Check.INVARIANT, label, violated + ": " + e, e);
         }
         if (!isKept) {
-            throw new Mismatch(Check.INVARIANT, label, violated, List.of());
+            throw new Mismatch(Check.INVARIANT, label, violated);
         }
     }
 }

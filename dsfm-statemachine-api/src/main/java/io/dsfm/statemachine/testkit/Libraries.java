@@ -86,8 +86,11 @@ final class Libraries {
     /** Returns the URL of the jar or directory that holds a class, or the empty string for a generated class. */
     private static String place(Class<?> root, String type) {
         String file = type.replace('.', '/') + ".class";
-        URL url = Objects.requireNonNullElse(root.getClassLoader(), ClassLoader.getSystemClassLoader())
-                .getResource(file);
+        URL url = loaderOf(root).getResource(file);
         return url == null ? "" : url.toString().replace(file, "");
+    }
+
+    static ClassLoader loaderOf(Class<?> type) {
+        return Objects.requireNonNullElse(type.getClassLoader(), ClassLoader.getSystemClassLoader());
     }
 }

@@ -17,7 +17,7 @@ final class LogRunner {
 
     private final Predicate<byte[]> isRejection;
     private final Position position = new Position();
-    private final TimerTable timers = new TimerTable();
+    private TimerTable timers = new TimerTable();
     private long firings;
 
     /**
@@ -43,7 +43,7 @@ final class LogRunner {
     /** Continues from another position. */
     void moveTo(Position newPosition, TimerTable newTimers) {
         position.set(newPosition);
-        timers.set(newTimers);
+        timers = newTimers.copy();
     }
 
     /** Executes one entry on all instances, and returns a digest of the outputs. */
@@ -88,12 +88,9 @@ final class LogRunner {
 
     private static void requireUnchanged(TestInstance instance, long before) {
         if (instance.digest() != before || instance.output().hasTimerOperations()) {
-            throw new Mismatch(
-                    Check.REJECTION,
-                    instance.label(),
-                    "'" + instance.label() + "' rejected an input and changed its state or timers",
-                    List.of("digest before: " + TestInstance.hex(before), instance.label() + ": " + instance),
-                    rejections(instance.output().replyBytes()));
+            String[] details = {"digest before: " + TestInstance.hex(before), instance.label() + ": " + instance};
+            throw instance.failure(Check.REJECTION, "rejected an input and changed its state or timers", details)
+                    .reproducedBy(rejections(instance.output().replyBytes()));
         }
     }
 

@@ -6,85 +6,59 @@ import java.util.List;
 
 /** A failed check. {@link Trial.Found} adds the step at which it failed. */
 final class Mismatch extends RuntimeException {
-
     private static final long serialVersionUID = 1;
 
     private final Check check;
-    private final String variant;
-    private final transient List<String> suspects;
     private final transient List<String> details;
-    private final String setting;
-    private final boolean isExact;
+    private transient List<String> suspects;
+    private String setting = "";
+    private boolean isExact;
 
-    /**
-     * Creates a mismatch.
-     *
-     * @param variant the variant that failed the check
-     * @param details lines that show both sides
-     */
-    Mismatch(Check check, String variant, String what, List<String> details) {
-        this(check, variant, what, details, "");
+    /** The {@code details} are lines that show both sides. */
+    Mismatch(Check check, List<String> suspects, String what, List<String> details) {
+        super(what);
+        this.check = check;
+        this.suspects = suspects;
+        this.details = new ArrayList<>(details);
     }
 
-    /**
-     * Creates a mismatch.
-     *
-     * @param setting the kit's configuration calls that reproduce it, as Java code
-     */
-    Mismatch(Check check, String variant, String what, List<String> details, String setting) {
-        this(check, List.of(variant), what, details, setting, null, false);
+    Mismatch(Check check, String variant, String what, String... details) {
+        this(check, List.of(variant), what, List.of(details));
     }
 
     Mismatch(Check check, String variant, String what, Throwable cause) {
-        this(check, List.of(variant), what, List.of(), "", cause, false);
+        this(check, variant, what);
+        initCause(cause);
     }
 
-    private Mismatch(
-            Check check,
-            List<String> suspects,
-            String what,
-            List<String> details,
-            String setting,
-            Throwable cause,
-            boolean isExact) {
-        super(what, cause);
-        this.check = check;
-        this.variant = suspects.size() == 1 ? suspects.get(0) : "one of: " + String.join(", ", suspects);
-        this.suspects = suspects;
-        this.details = details;
-        this.setting = setting;
-        this.isExact = isExact;
+    /** Marks a mismatch that can only be caused by the named check, whatever steps preceded it. */
+    Mismatch exact() {
+        isExact = true;
+        return this;
     }
 
-    /** A mismatch that can only be caused by the named check, whatever steps preceded it. */
-    static Mismatch exact(Check check, String variant, String what, List<String> details) {
-        return new Mismatch(check, List.of(variant), what, details, "", null, true);
+    /** Adds the kit's configuration calls that reproduce the mismatch, as Java code. */
+    Mismatch reproducedBy(String calls) {
+        setting = calls;
+        return this;
     }
 
-    /** A divergence between instances. */
-    static Mismatch between(Check check, Blame blame, String what, List<String> details) {
-        return new Mismatch(check, blame.suspects(), what, details, "", null, false);
+    void blame(String culprit, String why) {
+        suspects = List.of(culprit);
+        details.add(why);
     }
 
     Check check() {
         return check;
     }
 
-    /** The failing variant, or {@code one of: a, b}. */
     String variant() {
-        return variant;
+        return suspects.size() == 1 ? suspects.get(0) : "one of: " + String.join(", ", suspects);
     }
 
     /** One variant, or several if the culprit is unknown. */
     List<String> suspects() {
         return suspects;
-    }
-
-    /** A copy that names the culprit. */
-    Mismatch blamedOn(String culprit, String why) {
-        List<String> more = new ArrayList<>(details);
-        more.add(why);
-        return new Mismatch(check, List.of(culprit), getMessage(), more, setting, getCause(), isExact);
     }
 
     boolean isExact() {

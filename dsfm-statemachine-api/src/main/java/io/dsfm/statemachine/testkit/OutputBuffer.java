@@ -6,7 +6,6 @@ import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -118,9 +117,11 @@ final class OutputBuffer implements Outputs {
         failure = Objects.requireNonNull(cause, "cause");
     }
 
-    /** The cause with which this output was marked as failed. */
-    Optional<Throwable> failure() {
-        return Optional.ofNullable(failure);
+    /** Treats a fallback output like the exception that it stands for. */
+    void throwIfFailed() throws Throwable {
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     /** Applies the timer operations to {@code table}. */
@@ -167,11 +168,6 @@ final class OutputBuffer implements Outputs {
         long digest = Digest64.append(replyLength, reply, 0, Math.max(replyLength, 0));
         digest = Digest64.append(digest, events.array(), 0, events.position());
         return Digest64.append(digest, timers.array(), 0, timers.position());
-    }
-
-    @Override
-    public String toString() {
-        return format(TextFormat.HEXADECIMAL);
     }
 
     /** Describes the output, with the reply and the events in this format. */

@@ -20,47 +20,34 @@ final class ProviderRules {
         StateMachineProvider first = providers.get(0);
         Set<String> variants = new HashSet<>();
         for (StateMachineProvider provider : providers) {
-            String variant = String.valueOf(provider.variant());
             requireName(provider, "application", provider.application());
             requireName(provider, "variant", provider.variant());
+            int version = provider.specificationVersion();
+            int min = provider.minSpecificationVersion();
+            require(provider, version >= 1, "a specificationVersion from 1", version);
             require(
                     provider,
-                    provider.specificationVersion() >= 1,
-                    "a specificationVersion from 1",
-                    "" + provider.specificationVersion());
-            require(
-                    provider,
-                    provider.minSpecificationVersion() >= 1
-                            && provider.minSpecificationVersion() <= provider.specificationVersion(),
+                    min >= 1 && min <= version,
                     "a minSpecificationVersion from 1 to the specificationVersion",
-                    "" + provider.minSpecificationVersion());
-            require(
-                    provider,
-                    provider.minSpecificationVersion() == first.minSpecificationVersion(),
-                    "the minSpecificationVersion " + first.minSpecificationVersion() + " of the first variant",
-                    "" + provider.minSpecificationVersion());
+                    min);
+            requireLikeFirst(provider, "minSpecificationVersion", min, first.minSpecificationVersion());
             require(provider, provider.textFormat() != null, "a textFormat", "null");
-            require(
-                    provider,
-                    provider.application().equals(first.application()),
-                    "the application '" + first.application() + "' of the first variant",
-                    "'" + provider.application() + "'");
-            require(
-                    provider,
-                    provider.specificationVersion() == first.specificationVersion(),
-                    "the specificationVersion " + first.specificationVersion() + " of the first variant",
-                    "" + provider.specificationVersion());
+            requireLikeFirst(
+                    provider, "application", "'" + provider.application() + "'", "'" + first.application() + "'");
+            requireLikeFirst(provider, "specificationVersion", version, first.specificationVersion());
+            String variant = provider.variant();
             require(provider, variants.add(variant), "a unique variant name", "'" + variant + "' again");
             requireOwnInstances(provider);
         }
     }
 
+    private static void requireLikeFirst(StateMachineProvider provider, String what, Object own, Object ofFirst) {
+        require(provider, own.equals(ofFirst), "the " + what + " " + ofFirst + " of the first variant", own);
+    }
+
     private static void requireName(StateMachineProvider provider, String what, String name) {
-        require(
-                provider,
-                name != null && NAME.matcher(name).matches(),
-                "for " + what + " 1 to 64 characters of a-z, 0-9 and '-'",
-                "'" + name + "'");
+        boolean isValid = name != null && NAME.matcher(name).matches();
+        require(provider, isValid, "for " + what + " 1 to 64 characters of a-z, 0-9 and '-'", "'" + name + "'");
     }
 
     private static void requireOwnInstances(StateMachineProvider provider) {
@@ -78,14 +65,10 @@ final class ProviderRules {
         TestInstance.close(provider.variant(), other);
     }
 
-    private static void require(StateMachineProvider provider, boolean holds, String rule, String found) {
+    private static void require(StateMachineProvider provider, boolean holds, String rule, Object found) {
         if (!holds) {
-            throw new Mismatch(
-                    Check.PROVIDER,
-                    String.valueOf(provider.variant()),
-                    "invalid provider: class=" + provider.getClass().getName() + ", found " + found + ", accepted: "
-                            + rule,
-                    List.of());
+            String what = "invalid provider: class=" + provider.getClass().getName() + ", found " + found;
+            throw new Mismatch(Check.PROVIDER, String.valueOf(provider.variant()), what + ", accepted: " + rule);
         }
     }
 }

@@ -39,11 +39,6 @@ record RepeatCheck(Check check, Variant variant, Variant repeated, int place, St
         return new RepeatCheck(check, variant, variant, place, what, Optional.of(process));
     }
 
-    /** This comparison, reported under another check. */
-    RepeatCheck as(Check newCheck, String newWhat) {
-        return new RepeatCheck(newCheck, variant, repeated, place, newWhat, process);
-    }
-
     /** The index of the first step that differs between executions, or {@link Shrinker#NO_FAILURE}. */
     int firstDifference(List<Step> steps) {
         Trace here = Trace.of(variant, steps);
@@ -71,8 +66,9 @@ record RepeatCheck(Check check, Variant variant, Variant repeated, int place, St
         for (int times = 1; times < MAX_RETRIES && there.last().equals(here.last()); times++) {
             there = again(steps);
         }
-        List<String> details = List.of("once:  " + here.last(), "again: " + there.last());
-        Mismatch mismatch = new Mismatch(check, variant.name(), "'" + variant.name() + "' " + what, details);
+        String text = "'" + variant.name() + "' " + what;
+        Mismatch mismatch =
+                new Mismatch(check, variant.name(), text, "once:  " + here.last(), "again: " + there.last());
         return new Trial.Found(mismatch, steps.size() - 1, position);
     }
 

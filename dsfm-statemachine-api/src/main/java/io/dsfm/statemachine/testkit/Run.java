@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 
@@ -67,9 +68,7 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
     private void checkProviders() {
         try {
             ProviderRules.check(providers);
-            for (StateMachineProvider provider : providers) {
-                checkCode(provider);
-            }
+            providers.forEach(this::checkCode);
         } catch (Mismatch mismatch) {
             throw text.failure(new Trial.Found(mismatch, -1, new Position()), mismatch.check(), List.of(), 0, true);
         }
@@ -87,7 +86,7 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
             CodeScan.Finding first = findings.get(0);
             throw new Mismatch(
                     first.check(),
-                    provider.variant(),
+                    List.of(provider.variant()),
                     "'" + provider.variant() + "' uses " + first.used() + " in "
                             + first.path().get(first.path().size() - 1),
                     findings.stream().map(CodeScan.Finding::toString).toList());
@@ -110,59 +109,39 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
 
     /** Executes the plan or the recording, and leaves the last steps in {@code kept}. */
     private TestKitReport executeAll(StepSource.Plan plan, int mostKept, ArrayDeque<Step> kept) {
-        long executed = 0;
-        Execution execution = null;
-        boolean isRecorded = options.recording().size() > 0;
-        Execution.Extent extent = isRecorded ? Execution.Extent.ALL : Execution.Extent.SAMPLED;
-        try (Execution opened = new Execution(trial.variants(), trial.isRejection(), extent)) {
-            execution = opened;
-            StepSource source = new StepSource(plan);
-            for (Step step = step(source, execution, executed);
-                    step != null;
-                    step = step(source, execution, executed)) {
-                executed++;
-                kept.add(step);
-                if (kept.size() > mostKept) {
-                    kept.removeFirst();
-                }
-                execution.execute(step);
+        Consumer<Step> keep = step -> {
+            kept.add(step);
+            if (kept.size() > mostKept) {
+                kept.removeFirst();
             }
-            return execution.report();
-        } catch (Mismatch mismatch) {
-            Position position = execution == null ? new Position() : execution.position();
-            int at = (int) Math.min(Integer.MAX_VALUE, executed - 1);
-            throw failure(new Trial.Found(mismatch, at, position), new ArrayList<>(kept), executed);
+        };
+        List<Step> recorded = options.recording().steps();
+        Trial.End end = recorded.isEmpty() ? trial.run(plan, keep) : trial.run(recorded, Execution.Extent.ALL, keep);
+        if (end.found().isPresent()) {
+            throw failure(end.found().get(), new ArrayList<>(kept), end.steps());
         }
-    }
-
-    /** The next step, or null at the end. */
-    private Step step(StepSource source, Execution execution, long executed) {
-        if (options.recording().size() == 0) {
-            return source.next(execution.position().timestampNanos);
-        }
-        List<Step> steps = options.recording().steps();
-        return executed < steps.size() ? steps.get((int) executed) : null;
+        return end.report();
     }
 
     private TestKitFailure failure(Trial.Found found, List<Step> steps, long executed) {
-        Optional<Trial.Found> again = trial.run(steps).filter(other -> other.check() == found.check());
+        ToIntFunction<List<Step>> failingStep = candidate -> trial.run(candidate)
+                .filter(other -> other.check() == found.check())
+                .map(Trial.Found::step)
+                .orElse(Shrinker.NO_FAILURE);
+        boolean isRepeatable = failingStep.applyAsInt(steps) != Shrinker.NO_FAILURE;
         // A nondeterministic variant can fail any check, so look for nondeterminism first.
-        Optional<RepeatCheck> comparison = new Diagnosis(providers, options.isInThisProcessOnly()).diagnose(steps);
-        if (comparison.isPresent()) {
-            return shrunk(comparison.get(), steps, executed);
+        for (int i = 0; i < providers.size(); i++) {
+            Optional<RepeatCheck> comparison =
+                    new Diagnosis(providers, i, steps, options.isInThisProcessOnly()).diagnose();
+            if (comparison.isPresent()) {
+                return shrunk(comparison.get(), steps, executed);
+            }
         }
-        CulpritSearch suspicion = new CulpritSearch(trial, options);
-        if (again.isEmpty()) {
-            return text.failure(suspicion.decide(found, steps), found.check(), steps, executed, false);
-        }
-        List<Step> smallest = shrink(
-                candidate -> trial.run(candidate)
-                        .filter(other -> other.check() == found.check())
-                        .map(Trial.Found::step)
-                        .orElse(Shrinker.NO_FAILURE),
-                steps);
-        Trial.Found shown = suspicion.decide(trial.run(smallest).orElse(found), steps);
-        return text.failure(shown, cause(shown, smallest), smallest, executed, true);
+        List<Step> smallest = isRepeatable ? shrink(failingStep, steps) : steps;
+        Trial.Found shown = isRepeatable ? trial.run(smallest).orElse(found) : found;
+        new CulpritSearch(trial, options).decide(shown.mismatch(), steps);
+        Check check = isRepeatable ? cause(shown, smallest) : found.check();
+        return text.failure(shown, check, smallest, executed, isRepeatable);
     }
 
     private TestKitFailure shrunk(RepeatCheck comparison, List<Step> steps, long executed) {
@@ -179,10 +158,7 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
     /** Returns the steps for the checks that execute them several times. */
     private List<Step> firstSteps() {
         ArrayDeque<Step> kept = new ArrayDeque<>();
-        executeAll(
-                options.plan().withCount(Math.min(options.plan().count(), MAX_IN_OTHER_PROCESSES)),
-                Integer.MAX_VALUE,
-                kept);
+        executeAll(options.plan().atMost(MAX_IN_OTHER_PROCESSES), Integer.MAX_VALUE, kept);
         return new ArrayList<>(kept);
     }
 
@@ -216,19 +192,15 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
         String variant = providers.get(found.variant()).variant();
         if (found.observation().isPresent()) {
             Observation seen = found.observation().get();
-            Mismatch mismatch = new Mismatch(
-                    seen.check(), variant, "'" + variant + "' performed a banned action: " + seen.text(), List.of());
-            return seen(mismatch, found, executed);
+            String what = "'" + variant + "' performed a banned action: " + seen.text();
+            return seen(new Mismatch(seen.check(), variant, what), found, executed);
         }
-        Optional<RepeatCheck> comparison = new Diagnosis(providers, false).diagnose(found.variant(), found.steps());
+        Optional<RepeatCheck> comparison = new Diagnosis(providers, found.variant(), found.steps(), false).diagnose();
         if (comparison.isPresent()) {
             return shrunk(comparison.get(), found.steps(), executed);
         }
-        Mismatch mismatch = new Mismatch(
-                Check.REPEATABILITY,
-                variant,
-                "'" + variant + "' produced different bytes in a child JVM, but not reproducibly",
-                List.of());
+        String what = "'" + variant + "' produced different bytes in a child JVM, but not reproducibly";
+        Mismatch mismatch = new Mismatch(Check.REPEATABILITY, variant, what);
         Trial.Found at = new Trial.Found(mismatch, found.steps().size() - 1, new Position());
         return text.failure(at, Check.REPEATABILITY, found.steps(), executed, false);
     }
@@ -245,8 +217,7 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
                 smallest = isShrunk ? shrink(firstSeen, smallest) : smallest;
             }
         }
-        StateMachineProvider provider = providers.get(found.variant());
-        Position position = Trial.positionAfter(smallest, new Variant(mismatch.variant(), provider));
+        Position position = Trial.positionAfter(smallest, new Variant(providers.get(found.variant())));
         Trial.Found at = new Trial.Found(mismatch, smallest.size() - 1, position);
         return text.failure(at, mismatch.check(), smallest, executed, isShrunk);
     }

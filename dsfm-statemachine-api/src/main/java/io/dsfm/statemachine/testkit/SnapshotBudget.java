@@ -32,4 +32,11 @@ final class SnapshotBudget {
     void spend(long spent) {
         bytes -= spent;
     }
+
+    /** Takes a snapshot, and pays for it. */
+    byte[] snapshot(TestInstance instance) {
+        byte[] snapshot = instance.snapshot();
+        spend(snapshot.length);
+        return snapshot;
+    }
 }

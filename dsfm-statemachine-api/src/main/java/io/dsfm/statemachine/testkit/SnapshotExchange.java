@@ -114,9 +114,8 @@ final class SnapshotExchange {
                     instance.label(),
                     "a restore does not forget the marks made before it: a revert to a later mark does not restore"
                             + " the digest of '" + instance.label() + "'",
-                    List.of(
-                            "at the mark:  " + TestInstance.hex(digest),
-                            "digest now:   " + TestInstance.hex(instance.digest())));
+                    "at the mark:  " + TestInstance.hex(digest),
+                    "digest now:   " + TestInstance.hex(instance.digest()));
         }
         instance.forgetBefore(EARLY_POINT + 1);
     }
@@ -130,9 +129,9 @@ final class SnapshotExchange {
             byte[] other = instance.snapshot();
             if (!Arrays.equals(snapshot, other)) {
                 requireRepeatable(instance, other);
-                throw Mismatch.between(
+                throw new Mismatch(
                         Check.SNAPSHOT,
-                        Blame.of(instances, instance, (a, b) -> Arrays.equals(a.snapshot(), b.snapshot())),
+                        Agreement.suspects(instances, instance, (a, b) -> Arrays.equals(a.snapshot(), b.snapshot())),
                         "snapshots of '" + first.label() + "' and '" + instance.label() + "' differ",
                         StateIndex.difference(first.label(), snapshot, instance.label(), other));
             }
@@ -141,14 +140,8 @@ final class SnapshotExchange {
     }
 
     private static void requireRepeatable(TestInstance instance, byte[] snapshot) {
-        byte[] again = instance.snapshot();
-        if (!Arrays.equals(snapshot, again)) {
-            throw new Mismatch(
-                    Check.SNAPSHOT,
-                    instance.label(),
-                    "two snapshots of one state of '" + instance.label() + "' differ",
-                    StateIndex.difference("first", snapshot, "second", again));
-        }
+        String what = "two snapshots of one state of '" + instance.label() + "' differ";
+        requireSnapshot(instance, snapshot, what, "first", "second");
     }
 
     /** Throws {@link Mismatch} unless the restored instance has the digest and snapshot of the original. */
@@ -158,17 +151,18 @@ final class SnapshotExchange {
                     Check.SNAPSHOT,
                     instance.label(),
                     "a restore does not reproduce the digest: '" + instance.label() + "'",
-                    List.of(
-                            "digest written:  " + TestInstance.hex(original.digest()),
-                            "digest restored: " + TestInstance.hex(instance.digest())));
+                    "digest written:  " + TestInstance.hex(original.digest()),
+                    "digest restored: " + TestInstance.hex(instance.digest()));
         }
-        byte[] again = instance.snapshot();
-        if (!Arrays.equals(snapshot, again)) {
-            throw new Mismatch(
-                    Check.SNAPSHOT,
-                    instance.label(),
-                    "a restore does not reproduce the snapshot: '" + instance.label() + "'",
-                    StateIndex.difference("written", snapshot, "restored", again));
+        String what = "a restore does not reproduce the snapshot: '" + instance.label() + "'";
+        requireSnapshot(instance, snapshot, what, "written", "restored");
+    }
+
+    private static void requireSnapshot(TestInstance instance, byte[] expected, String what, String was, String now) {
+        byte[] actual = instance.snapshot();
+        if (!Arrays.equals(expected, actual)) {
+            List<String> details = StateIndex.difference(was, expected, now, actual);
+            throw new Mismatch(Check.SNAPSHOT, List.of(instance.label()), what, details);
         }
     }
 }

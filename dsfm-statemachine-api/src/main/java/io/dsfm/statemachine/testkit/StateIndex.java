@@ -22,7 +22,12 @@ final class StateIndex {
     private final Map<Long, Long> digestOf = new HashMap<>();
     private byte[] last = {};
 
-    void add(TestInstance instance, byte[] snapshot) {
+    /** Checks the instance's present state, if the budget allows. */
+    void sample(TestInstance instance, SnapshotBudget budget) {
+        if (!budget.hasRemaining()) {
+            return;
+        }
+        byte[] snapshot = budget.snapshot(instance);
         if (snapshotOf.size() >= MAX_STATES) {
             snapshotOf.clear();
             digestOf.clear();
@@ -32,27 +37,23 @@ final class StateIndex {
         Long knownBytes = snapshotOf.putIfAbsent(digest, bytes);
         Long knownDigest = digestOf.putIfAbsent(bytes, digest);
         if (knownBytes != null && knownBytes != bytes) {
-            throw Mismatch.exact(
-                    Check.DIGEST,
-                    instance.label(),
-                    "'" + instance.label()
-                            + "' has the same digest for two states whose snapshots differ: the digest omits"
-                            + " a part of the state, or the snapshot is not canonical",
-                    List.of(
+            throw instance.failure(
+                            Check.DIGEST,
+                            "has the same digest for two states whose snapshots differ: the digest omits"
+                                    + " a part of the state, or the snapshot is not canonical",
                             "digest: " + TestInstance.hex(digest),
                             "snapshot now: " + excerpt(snapshot),
-                            "previous snapshot: " + excerpt(last)));
+                            "previous snapshot: " + excerpt(last))
+                    .exact();
         }
         if (knownDigest != null && knownDigest != digest) {
-            throw Mismatch.exact(
-                    Check.SNAPSHOT,
-                    instance.label(),
-                    "'" + instance.label()
-                            + "' writes the same snapshot for two states whose digests differ: the snapshot"
-                            + " omits a part of the state, or the digest is not canonical",
-                    List.of(
+            throw instance.failure(
+                            Check.SNAPSHOT,
+                            "writes the same snapshot for two states whose digests differ: the snapshot"
+                                    + " omits a part of the state, or the digest is not canonical",
                             "digests: " + TestInstance.hex(knownDigest) + " and " + TestInstance.hex(digest),
-                            "snapshot: " + excerpt(snapshot)));
+                            "snapshot: " + excerpt(snapshot))
+                    .exact();
         }
         last = snapshot;
     }

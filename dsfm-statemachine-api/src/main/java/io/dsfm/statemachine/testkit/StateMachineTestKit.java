@@ -250,8 +250,7 @@ public final class StateMachineTestKit {
         }
         List<Variant> variants = new ArrayList<>();
         builds.forEach(build -> variants.add(new Variant(build.variant() + "/previous", build, outputBytes)));
-        providers.forEach(provider ->
-                variants.add(new Variant(provider.variant() + "/version-" + version, provider, outputBytes, version)));
+        providers.forEach(provider -> variants.add(new Variant(provider.variant(), provider, outputBytes).at(version)));
         prepare(variants, true).executeEarlier();
     }
 

@@ -28,21 +28,13 @@ sealed interface Step {
      *
      * @param kind the mutation that the kit applied
      */
-    record Input(When when, long clientId, byte[] bytes, Mutation kind, String caller) implements Logged {
-        public Input(When when, long clientId, byte[] bytes, Mutation kind) {
-            this(when, clientId, bytes, kind, "");
-        }
-    }
+    record Input(When when, long clientId, byte[] bytes, Mutation kind, String caller) implements Logged {}
 
     /** Fires up to {@code limit} timers that are due. */
     record Timers(When when, int limit) implements Logged {}
 
     /** A query, sent to every instance. */
-    record Query(byte[] bytes, String caller) implements Step {
-        public Query(byte[] bytes) {
-            this(bytes, "");
-        }
-    }
+    record Query(byte[] bytes, String caller) implements Step {}
 
     /**
      * Takes a snapshot of every variant, and restores it into every variant.

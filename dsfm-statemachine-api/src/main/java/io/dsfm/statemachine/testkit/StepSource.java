@@ -18,8 +18,8 @@ final class StepSource {
             Supplier<? extends InputSource> queries,
             long seed,
             long count) {
-        Plan withCount(long newCount) {
-            return new Plan(variants, inputs, queries, seed, newCount);
+        Plan atMost(long most) {
+            return new Plan(variants, inputs, queries, seed, Math.min(count, most));
         }
     }
 

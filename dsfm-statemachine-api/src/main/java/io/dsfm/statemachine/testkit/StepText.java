@@ -3,10 +3,10 @@ package io.dsfm.statemachine.testkit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
+import java.util.Queue;
 
 /** Parses and formats steps in the syntax of {@link Recording}. */
 final class StepText {
@@ -15,12 +15,10 @@ final class StepText {
     private static final String EMPTY = "-";
     private static final String DEADLINE = "deadline";
 
-    private final List<String> words;
-    private int at;
+    private final Queue<String> words = new ArrayDeque<>();
     private String caller = "";
 
     private StepText(String line) {
-        this.words = new ArrayList<>();
         int comment = line.indexOf('#');
         for (String word :
                 (comment < 0 ? line : line.substring(0, comment)).strip().split("\\s+", -1)) {
@@ -41,7 +39,7 @@ final class StepText {
         StepText text = new StepText(line);
         try {
             Step step = text.step(text.word());
-            if (text.at != text.words.size()) {
+            if (!text.words.isEmpty()) {
                 throw new IllegalArgumentException("more words than expected");
             }
             return step;
@@ -78,13 +76,13 @@ final class StepText {
     }
 
     private Step.Input input() {
-        if (words.size() - at == 1) {
+        if (words.size() == 1) {
             return new Step.Input(Step.When.NEXT, 1, bytes(), Mutation.NONE, caller);
         }
         Step.When when = when();
         long clientId = number();
         byte[] bytes = bytes();
-        Mutation kind = at < words.size() ? Mutation.valueOf(word().toUpperCase(Locale.ROOT)) : Mutation.NONE;
+        Mutation kind = words.isEmpty() ? Mutation.NONE : Mutation.valueOf(word().toUpperCase(Locale.ROOT));
         return new Step.Input(when, clientId, bytes, kind, caller);
     }
 
@@ -118,10 +116,10 @@ final class StepText {
     }
 
     private String word() {
-        if (at == words.size()) {
+        if (words.isEmpty()) {
             throw new IllegalArgumentException("fewer words than expected");
         }
-        return words.get(at++);
+        return words.remove();
     }
 
     static String format(Step step) {

@@ -70,12 +70,8 @@ final class SwitchCheck implements AutoCloseable {
         }
         copy.switchTo(earlier);
         if (copy.digest() != digest || !Arrays.equals(copy.snapshot(), snapshot)) {
-            throw new Mismatch(
-                    Check.REVERT,
-                    variant.name(),
-                    "rolling back the switch to version " + later + " does not reproduce the state of '"
-                            + variant.name() + "'",
-                    List.of());
+            String what = "rolling back the switch to version " + later + " does not reproduce the state of";
+            throw new Mismatch(Check.REVERT, variant.name(), what + " '" + variant.name() + "'");
         }
     }
 

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Wraps one instance under test; every call to a state machine goes through this class. Arguments are overwritten or
@@ -80,8 +80,7 @@ final class TestInstance implements AutoCloseable {
             throw new Mismatch(Check.EXCEPTION, label, "'" + label + "' could not be created: " + e, e);
         }
         if (machine == null) {
-            throw new Mismatch(
-                    Check.PROVIDER, label, "the provider of '" + label + "' returned null from create()", List.of());
+            throw new Mismatch(Check.PROVIDER, label, "the provider of '" + label + "' returned null from create()");
         }
         return machine;
     }
@@ -122,15 +121,10 @@ final class TestInstance implements AutoCloseable {
         context.open(position, input.clientId(), input.caller());
         try {
             machine.execute(context, view, output);
-            throwIfFailed();
+            output.throwIfFailed();
         } catch (Throwable e) {
-            throw threw(
-                    input.kind(),
-                    e,
-                    "an input"
-                            + (input.kind() == Mutation.NONE
-                                    ? ""
-                                    : ", " + input.kind().text()));
+            Mutation kind = input.kind();
+            throw threw(kind, e, kind == Mutation.NONE ? "an input" : "an input, " + kind.text());
         } finally {
             context.close();
         }
@@ -143,7 +137,7 @@ final class TestInstance implements AutoCloseable {
         context.open(position, InputContext.NO_CLIENT, "");
         try {
             machine.onTimer(context, timerId, output);
-            throwIfFailed();
+            output.throwIfFailed();
         } catch (Throwable e) {
             throw threw(Mutation.NONE, e, "timer " + timerId);
         } finally {
@@ -152,25 +146,13 @@ final class TestInstance implements AutoCloseable {
         endCall();
     }
 
-    /** Treats a fallback output like the exception that it stands for. */
-    private void throwIfFailed() throws Throwable {
-        if (output.failure().isPresent()) {
-            throw output.failure().get();
-        }
-    }
-
     byte[] query(Step.Query step) {
         byte[] query = step.bytes();
         place(query);
-        byte[] answer;
-        try {
-            answer = machine.query(step.caller(), view);
-        } catch (Throwable e) {
-            throw threw(Mutation.NONE, e, "a query");
-        }
+        byte[] answer = get("a query", () -> machine.query(step.caller(), view));
         Arrays.fill(buffer, inputOffset, inputOffset + query.length, POISON);
         if (answer == null) {
-            throw new Mismatch(Check.QUERY, label, "'" + label + "' answered a query with null", List.of());
+            throw failure(Check.QUERY, "answered a query with null");
         }
         requireUnchanged(Check.QUERY, "a query");
         return answer;
@@ -188,7 +170,7 @@ final class TestInstance implements AutoCloseable {
             throw threw(Mutation.NONE, e, "writing a snapshot");
         }
         if (out.isClosed) {
-            throw new Mismatch(Check.SNAPSHOT, label, "'" + label + "' closed the snapshot stream", List.of());
+            throw failure(Check.SNAPSHOT, "closed the snapshot stream");
         }
         requireUnchanged(Check.SNAPSHOT, "writing a snapshot");
         return out.toByteArray();
@@ -199,14 +181,9 @@ final class TestInstance implements AutoCloseable {
     }
 
     Freezable.View freeze() {
-        Freezable.View frozen;
-        try {
-            frozen = ((Freezable) machine).freeze();
-        } catch (Throwable e) {
-            throw threw(Mutation.NONE, e, "freeze()");
-        }
+        Freezable.View frozen = get("freeze()", ((Freezable) machine)::freeze);
         if (frozen == null) {
-            throw Mismatch.exact(Check.SNAPSHOT, label, "'" + label + "' returned null from freeze()", List.of());
+            throw failure(Check.SNAPSHOT, "returned null from freeze()").exact();
         }
         requireUnchanged(Check.SNAPSHOT, "freezing a view");
         return frozen;
@@ -220,11 +197,8 @@ final class TestInstance implements AutoCloseable {
     private void requireUnchanged(Check check, String action) {
         long before = digest;
         if (readDigest() != before) {
-            throw new Mismatch(
-                    check,
-                    label,
-                    action + " changed the state of '" + label + "'",
-                    List.of("digest before: " + hex(before), "digest after:  " + hex(digest)));
+            String what = action + " changed the state of '" + label + "'";
+            throw new Mismatch(check, label, what, "digest before: " + hex(before), "digest after:  " + hex(digest));
         }
     }
 
@@ -237,11 +211,8 @@ final class TestInstance implements AutoCloseable {
             throw new Mismatch(Check.SNAPSHOT, label, "'" + label + "' failed to restore a snapshot: " + e, e);
         }
         if (in.unread() > 0) {
-            throw new Mismatch(
-                    Check.SNAPSHOT,
-                    label,
-                    "'" + label + "' did not read its whole snapshot",
-                    List.of("bytes: " + snapshot.length + ", unread: " + in.unread()));
+            String sizes = "bytes: " + snapshot.length + ", unread: " + in.unread();
+            throw failure(Check.SNAPSHOT, "did not read its whole snapshot", sizes);
         }
         readDigest();
     }
@@ -299,11 +270,7 @@ final class TestInstance implements AutoCloseable {
     }
 
     long readDigest() {
-        try {
-            digest = machine.digest();
-        } catch (Throwable e) {
-            throw threw(Mutation.NONE, e, "digest()");
-        }
+        digest = get("digest()", machine::digest);
         return digest;
     }
 
@@ -330,14 +297,24 @@ final class TestInstance implements AutoCloseable {
         }
     }
 
+    private <T> T get(String what, Supplier<T> method) {
+        try {
+            return method.get();
+        } catch (Throwable e) {
+            throw threw(Mutation.NONE, e, what);
+        }
+    }
+
+    /** A mismatch whose message is a sentence about this instance. */
+    Mismatch failure(Check check, String predicate, String... details) {
+        return new Mismatch(check, label, "'" + label + "' " + predicate, details);
+    }
+
     private void endCall() {
         String broken = output.end();
         if (!broken.isEmpty()) {
-            throw new Mismatch(
-                    Check.OUTPUT_RULES,
-                    label,
-                    "'" + label + "' violated the Outputs contract: " + broken,
-                    List.of(label + ": " + output));
+            String detail = label + ": " + output.format(TextFormat.HEXADECIMAL);
+            throw failure(Check.OUTPUT_RULES, "violated the Outputs contract: " + broken, detail);
         }
         long before = digest;
         if (readDigest() != before && !isRestored) {
@@ -351,11 +328,8 @@ final class TestInstance implements AutoCloseable {
             return new Mismatch(
                     Check.OUTPUT_RULES, label, "'" + label + "' violated the Outputs contract: " + broken, e);
         }
-        return new Mismatch(
-                kind == Mutation.NONE ? Check.EXCEPTION : Check.MALFORMED_INPUT,
-                label,
-                "'" + label + "' threw on " + where + ": " + e,
-                e);
+        Check check = kind == Mutation.NONE ? Check.EXCEPTION : Check.MALFORMED_INPUT;
+        return new Mismatch(check, label, "'" + label + "' threw on " + where + ": " + e, e);
     }
 
     private void place(byte[] bytes) {
@@ -404,50 +378,44 @@ final class TestInstance implements AutoCloseable {
 
         @Override
         public long index() {
-            requireOpen();
-            return position.index;
+            return whileOpen().position.index;
         }
 
         @Override
         public long sequence() {
-            requireOpen();
-            return position.sequence;
+            return whileOpen().position.sequence;
         }
 
         @Override
         public long timestampNanos() {
-            requireOpen();
-            return position.timestampNanos;
+            return whileOpen().position.timestampNanos;
         }
 
         @Override
         public long clientId() {
-            requireOpen();
-            return clientId;
+            return whileOpen().clientId;
         }
 
         @Override
         public String caller() {
-            requireOpen();
-            return caller;
+            return whileOpen().caller;
         }
 
         @Override
         public int activeVersion() {
-            requireOpen();
-            return activeVersion;
+            return whileOpen().activeVersion;
         }
 
         @Override
         public boolean isReplay() {
-            requireOpen();
-            return replays.includes(position.sequence);
+            return whileOpen().replays.includes(position.sequence);
         }
 
-        private void requireOpen() {
+        private Context whileOpen() {
             if (!isOpen) {
                 throw new IllegalStateException("the context was used after the call that received it");
             }
+            return this;
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.dsfm.statemachine.testkit;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,9 +27,7 @@ public record TestKitReport(
         notes = List.copyOf(notes);
     }
 
-    TestKitReport withNotes(List<String> added) {
-        List<String> more = new ArrayList<>(notes);
-        more.addAll(added);
-        return new TestKitReport(inputs, malformedInputs, timerFirings, queries, restores, reverts, more);
+    TestKitReport withNotes(List<String> newNotes) {
+        return new TestKitReport(inputs, malformedInputs, timerFirings, queries, restores, reverts, newNotes);
     }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Checks that a variant's text format never throws or returns null. It formats inputs and outputs, and also passes
@@ -95,28 +96,21 @@ final class TextRules {
         }
     }
 
-    private interface Writer {
-        String write(ByteBuffer bytes);
-    }
-
-    private void write(String method, byte[] bytes, Writer writer) {
+    private void write(String method, byte[] bytes, Function<ByteBuffer, String> writer) {
         String text;
         try {
-            text = writer.write(ByteBuffer.wrap(bytes).asReadOnlyBuffer());
+            text = writer.apply(ByteBuffer.wrap(bytes).asReadOnlyBuffer());
         } catch (Throwable e) {
-            throw new Mismatch(
-                    Check.TEXT_FORMAT,
-                    instance.label(),
-                    "the textFormat of '" + instance.label() + "' threw in " + method + " of " + hex(bytes) + ": " + e,
-                    e);
+            throw failure("threw in " + method + " of " + hex(bytes) + ": " + e, e);
         }
         if (text == null) {
-            throw new Mismatch(
-                    Check.TEXT_FORMAT,
-                    instance.label(),
-                    "the textFormat of '" + instance.label() + "' returned null from " + method + " of " + hex(bytes),
-                    List.of());
+            throw failure("returned null from " + method + " of " + hex(bytes), null);
         }
+    }
+
+    private Mismatch failure(String what, Throwable cause) {
+        String label = instance.label();
+        return new Mismatch(Check.TEXT_FORMAT, label, "the textFormat of '" + label + "' " + what, cause);
     }
 
     private static String hex(byte[] bytes) {

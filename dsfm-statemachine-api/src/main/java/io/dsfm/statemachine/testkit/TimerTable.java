@@ -19,15 +19,9 @@ final class TimerTable {
 
     TimerTable copy() {
         TimerTable copy = new TimerTable();
-        copy.set(this);
+        copy.byId.putAll(byId);
+        copy.byDeadline.addAll(byDeadline);
         return copy;
-    }
-
-    void set(TimerTable other) {
-        byId.clear();
-        byDeadline.clear();
-        byId.putAll(other.byId);
-        byDeadline.addAll(other.byDeadline);
     }
 
     void schedule(long timerId, long deadlineNanos) {

@@ -12,9 +12,8 @@ import java.util.List;
  */
 record Trace(long[] digests, String failure, String last) {
 
-    /** Executes steps on new instances of a variant. */
     static Trace of(Variant variant, List<Step> steps) {
-        return of(variant, steps, StepListener.NONE);
+        return of(variant, steps, new StepListener() {});
     }
 
     /** Executes steps on new instances of a variant, notifying {@code listener} of each step. */
@@ -49,7 +48,6 @@ record Trace(long[] digests, String failure, String last) {
 
     /** Notified before and after each step. */
     interface StepListener {
-        StepListener NONE = new StepListener() {};
 
         default void before(int step) {}
 

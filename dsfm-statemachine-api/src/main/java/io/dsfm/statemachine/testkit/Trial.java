@@ -1,8 +1,11 @@
 package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /**
@@ -23,56 +26,51 @@ record Trial(List<Variant> variants, Predicate<byte[]> isRejection) {
         Check check() {
             return mismatch.check();
         }
+    }
 
-        /** A copy that names the culprit. */
-        Found blamedOn(String culprit, String why) {
-            return new Found(mismatch.blamedOn(culprit, why), step, position);
+    /** How an execution ended. Either the report or the mismatch is null. */
+    record End(TestKitReport report, Mismatch mismatch, long steps, Position position) {
+        Optional<Found> found() {
+            int step = (int) Math.min(Integer.MAX_VALUE, steps - 1);
+            return Optional.ofNullable(mismatch).map(failed -> new Found(failed, step, position));
         }
     }
 
     /** The log position after one variant executes the steps, or at its first failure. */
     static Position positionAfter(List<Step> steps, Variant variant) {
-        Execution execution = new Execution(List.of(variant), LogRunner.NO_REJECTIONS, Execution.Extent.MACHINES);
-        try (execution) {
-            steps.forEach(execution::execute);
-        } catch (Mismatch mismatch) {
-            // The caller wants the position of the failure.
-        }
-        return execution.position();
-    }
-
-    /** Executes a plan with sampled checks, and returns the first mismatch. */
-    Optional<Found> run(StepSource.Plan plan) {
-        Position position = new Position();
-        int at = -1;
-        try (Execution execution = new Execution(variants, isRejection, Execution.Extent.SAMPLED)) {
-            StepSource source = new StepSource(plan);
-            for (Step step = source.next(position.timestampNanos);
-                    step != null;
-                    step = source.next(position.timestampNanos)) {
-                at++;
-                execution.execute(step);
-                position = execution.position();
-            }
-            return Optional.empty();
-        } catch (Mismatch mismatch) {
-            return Optional.of(new Found(mismatch, at, position));
-        }
+        Trial alone = new Trial(List.of(variant), LogRunner.NO_REJECTIONS);
+        return alone.run(steps, Execution.Extent.MACHINES, step -> {}).position();
     }
 
     /** Executes the steps with all checks, and returns the first mismatch. */
     Optional<Found> run(List<Step> steps) {
-        int at = -1;
+        return run(steps, Execution.Extent.ALL, step -> {}).found();
+    }
+
+    End run(List<Step> steps, Execution.Extent extent, Consumer<Step> beforeStep) {
+        Iterator<Step> left = steps.iterator();
+        return execute(nowNanos -> left.hasNext() ? left.next() : null, extent, beforeStep);
+    }
+
+    End run(StepSource.Plan plan, Consumer<Step> beforeStep) {
+        return execute(new StepSource(plan)::next, Execution.Extent.SAMPLED, beforeStep);
+    }
+
+    /** {@code source} takes the log time, and returns the next step, or null at the end. */
+    private End execute(LongFunction<Step> source, Execution.Extent extent, Consumer<Step> beforeStep) {
+        long steps = 0;
         Execution execution = null;
-        try (Execution opened = new Execution(variants, isRejection, Execution.Extent.ALL)) {
+        try (Execution opened = new Execution(variants, isRejection, extent)) {
             execution = opened;
-            for (Step step : steps) {
-                at++;
+            Step step;
+            while ((step = source.apply(execution.position().timestampNanos)) != null) {
+                steps++;
+                beforeStep.accept(step);
                 execution.execute(step);
             }
-            return Optional.empty();
+            return new End(execution.report(), null, steps, execution.position());
         } catch (Mismatch mismatch) {
-            return Optional.of(new Found(mismatch, at, execution == null ? new Position() : execution.position()));
+            return new End(null, mismatch, steps, execution == null ? new Position() : execution.position());
         }
     }
 }

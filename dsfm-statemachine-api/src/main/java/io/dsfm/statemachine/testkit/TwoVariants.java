@@ -49,7 +49,7 @@ public final class TwoVariants implements AutoCloseable {
 
     /** Executes an input given as bytes, and returns the reply followed by the events. */
     public List<String> input(byte[] bytes) {
-        execute("input " + hex(bytes), new Step.Input(NOW, CLIENT_ID, bytes, Mutation.NONE));
+        execute("input " + hex(bytes), new Step.Input(NOW, CLIENT_ID, bytes, Mutation.NONE, ""));
         List<String> lines = new ArrayList<>();
         lines.add(text.formatReply(ByteBuffer.wrap(instances.get(0).output().replyBytes())));
         addEvents(lines);
@@ -102,7 +102,7 @@ public final class TwoVariants implements AutoCloseable {
     }
 
     private static TestInstance instance(StateMachineProvider provider) {
-        return new TestInstance(new Variant(provider.variant(), provider), 0);
+        return new TestInstance(new Variant(provider), 0);
     }
 
     private static TestInstance restore(TestInstance original, byte[] snapshot) {

@@ -41,7 +41,7 @@ final class UndoTrack {
     private final TestInstance original;
 
     private final LogRunner log;
-    private final StateIndex states;
+    private final StateIndex states = new StateIndex();
     private final SnapshotBudget budget;
     private final List<TestInstance> instances = new ArrayList<>();
     private final LogRunner trial;
@@ -64,15 +64,8 @@ final class UndoTrack {
 
     private long reverts;
 
-    /** Starts without marks; {@code states} records the states that the variant reaches. */
-    UndoTrack(
-            TestInstance original,
-            LogRunner log,
-            Predicate<byte[]> isRejection,
-            SnapshotBudget budget,
-            StateIndex states) {
+    UndoTrack(TestInstance original, LogRunner log, Predicate<byte[]> isRejection, SnapshotBudget budget) {
         this.original = original;
-        this.states = states;
         this.log = log;
         this.budget = budget;
         this.trial = new LogRunner(isRejection);
@@ -87,12 +80,17 @@ final class UndoTrack {
         return reverts;
     }
 
-    /** Drops all marks, and continues with these instances. */
-    void restart(List<TestInstance> newInstances) {
+    boolean isOf(String variant) {
+        return original.variant().name().equals(variant);
+    }
+
+    /** Drops all marks, and continues with this variant's revertible instances. */
+    void restart(List<TestInstance> all) {
         settle();
         forgetAll();
         instances.clear();
-        instances.addAll(newInstances);
+        instances.addAll(all);
+        instances.removeIf(instance -> !instance.variant().equals(original.variant()) || !instance.isRevertible());
     }
 
     void mark() {
@@ -103,11 +101,7 @@ final class UndoTrack {
         lastNumber += GAPS[marks++ % GAPS.length];
         long number = lastNumber;
         TestInstance first = instances.get(0);
-        byte[] snapshot = NOT_WRITTEN;
-        if (budget.hasRemaining()) {
-            snapshot = first.snapshot();
-            budget.spend(snapshot.length);
-        }
+        byte[] snapshot = budget.hasRemaining() ? budget.snapshot(first) : NOT_WRITTEN;
         Point point =
                 new Point(number, executed, at.position().copy(), at.timers().copy(), first.digest(), snapshot);
         for (TestInstance instance : instances) {
@@ -132,7 +126,7 @@ final class UndoTrack {
             isTrying = true;
         }
         long outputs = trial.run(step, instances);
-        sampleSnapshot(instances.get(0));
+        states.sample(instances.get(0), budget);
         return outputs;
     }
 
@@ -150,7 +144,7 @@ final class UndoTrack {
             trial.moveTo(log.position(), log.timers());
         }
         long outputs = trial.run(step, List.of(copy));
-        sampleSnapshot(copy);
+        states.sample(copy, budget);
         return outputs;
     }
 
@@ -163,12 +157,8 @@ final class UndoTrack {
         }
     }
 
-    private void sampleSnapshot(TestInstance instance) {
-        if (budget.hasRemaining()) {
-            byte[] snapshot = instance.snapshot();
-            budget.spend(snapshot.length);
-            states.add(instance, snapshot);
-        }
+    void sampleOriginal() {
+        states.sample(original, budget);
     }
 
     /**
@@ -274,12 +264,11 @@ final class UndoTrack {
         }
         if (point.snapshot() != NOT_WRITTEN && budget.hasRemaining()) {
             for (TestInstance instance : instances) {
-                byte[] snapshot = instance.snapshot();
-                budget.spend(snapshot.length);
+                byte[] snapshot = budget.snapshot(instance);
                 if (!Arrays.equals(snapshot, point.snapshot())) {
                     throw new Mismatch(
                             Check.REVERT,
-                            instance.label(),
+                            List.of(instance.label()),
                             "a revert does not reproduce the snapshot of '" + instance.label() + "'",
                             StateIndex.difference("at the mark", point.snapshot(), "after the revert", snapshot));
                 }
@@ -292,10 +281,9 @@ final class UndoTrack {
                 Check.REVERT,
                 instance.label(),
                 what + " '" + instance.label() + "'",
-                List.of(
-                        "point " + point.number() + ", marked at sequence " + point.position().sequence,
-                        "at the mark:  " + TestInstance.hex(point.digest()),
-                        "digest now:   " + TestInstance.hex(instance.digest())));
+                "point " + point.number() + ", marked at sequence " + point.position().sequence,
+                "at the mark:  " + TestInstance.hex(point.digest()),
+                "digest now:   " + TestInstance.hex(instance.digest()));
     }
 
     private static Point newest(List<Point> points) {

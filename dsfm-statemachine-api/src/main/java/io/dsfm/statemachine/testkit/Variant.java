@@ -34,19 +34,18 @@ record Variant(
         }
     }
 
-    /** A variant that replays nothing. */
-    Variant(String name, StateMachineProvider provider, int outputBytesMax, int version) {
-        this(name, provider, outputBytesMax, version, Replays.NONE, List.of());
-    }
-
-    /** A variant at its provider's own version. */
+    /** A variant at its provider's own version, which replays nothing. */
     Variant(String name, StateMachineProvider provider, int outputBytesMax) {
-        this(name, provider, outputBytesMax, provider.specificationVersion());
+        this(name, provider, outputBytesMax, provider.specificationVersion(), Replays.NONE, List.of());
     }
 
-    /** A variant without an output limit. */
-    Variant(String name, StateMachineProvider provider) {
-        this(name, provider, Integer.MAX_VALUE);
+    /** A variant under its own name, without an output limit. */
+    Variant(StateMachineProvider provider) {
+        this(provider.variant(), provider, Integer.MAX_VALUE);
+    }
+
+    Variant at(int earlier) {
+        return new Variant(name + "/version-" + earlier, provider, outputBytesMax, earlier, replays, invariants);
     }
 
     Variant replaying(Replays inputs) {

@@ -29,8 +29,7 @@ final class ChildJvmTest {
 
             assertThat(process.settings()).startsWith("locale ");
             assertThat(there.digests())
-                    .isEqualTo(Trace.of(new Variant("right", providers.get(0)), steps)
-                            .digests());
+                    .isEqualTo(Trace.of(new Variant(providers.get(0)), steps).digests());
         }
     }
 

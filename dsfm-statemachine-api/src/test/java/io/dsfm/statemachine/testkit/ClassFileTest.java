@@ -93,7 +93,7 @@ final class ClassFileTest {
     }
 
     private static List<CodeScan.Finding> scan(Class<?> machine, List<String> allowed) {
-        return CodeScan.scan(Object.class, machine, allowed);
+        return CodeScan.of(Object.class, machine, allowed).findings();
     }
 
     /** Instructions of variable length, with uses before, inside and behind them. */
