@@ -91,16 +91,15 @@ public final class Changes {
         parts.add(was.getOutputType());
         MethodDescriptor now = later.method(was.getName());
         if (now == null) {
-            later.service().getMethods().stream()
-                    .filter(other -> earlier.method(other.getName()) == null
-                            && Catalog.Signature.of(other).equals(Catalog.Signature.of(was)))
-                    .findFirst()
-                    .ifPresentOrElse(
-                            heir -> add(
-                                    BREAKING,
-                                    "method " + was.getName() + " is renamed to " + heir.getName()
-                                            + ", so its calls would fail"),
-                            () -> add(NOTICE, "method " + was.getName() + " is removed, so its calls will fail"));
+            String subject = "method " + was.getName();
+            for (MethodDescriptor heir : later.service().getMethods()) {
+                if (earlier.method(heir.getName()) == null
+                        && Catalog.Signature.of(heir).equals(Catalog.Signature.of(was))) {
+                    add(BREAKING, subject + " is renamed to " + heir.getName() + ", so its calls would fail");
+                    return;
+                }
+            }
+            add(NOTICE, subject + " is removed, so its calls will fail");
         } else if (Schema.isQuery(was) != Schema.isQuery(now)) {
             add(
                     BREAKING,
@@ -114,18 +113,7 @@ public final class Changes {
         String name = earlier.eventName(was);
         Descriptor now = later.message(was.getFullName());
         if (now == null) {
-            List<String> heirs = later.messages().stream()
-                    .filter(type -> later.eventName(type).equals(name))
-                    .map(Descriptor::getFullName)
-                    .toList();
-            if (heirs.isEmpty()) {
-                removed(was, ofRename);
-            } else {
-                add(
-                        ofRename,
-                        "event type " + name + " was " + was.getFullName() + ", and is now " + heirs.get(0)
-                                + ", so subscribers that filter by it would miss events");
-            }
+            removed(was, ofRename);
             return;
         }
         if (!name.equals(later.eventName(now))) {
@@ -139,18 +127,25 @@ public final class Changes {
 
     /** A new message with the same fields is taken for the removed one under another name. */
     private void removed(Descriptor was, Impact ofRename) {
+        String name = earlier.eventName(was);
+        String effect = ", so subscribers that filter by it would miss events";
+        for (Descriptor heir : later.messages()) {
+            if (later.eventName(heir).equals(name)) {
+                String change = " was " + was.getFullName() + ", and is now " + heir.getFullName();
+                add(ofRename, "event type " + name + change + effect);
+                return;
+            }
+        }
         String subject = "message " + was.getFullName();
-        later.messages().stream()
-                .filter(type -> earlier.message(type.getFullName()) == null
-                        && !was.getFields().isEmpty()
-                        && type.toProto().getFieldList().equals(was.toProto().getFieldList()))
-                .findFirst()
-                .ifPresentOrElse(
-                        heir -> add(
-                                ofRename,
-                                subject + " is renamed to " + heir.getName()
-                                        + ", so subscribers that filter by it would miss events"),
-                        () -> add(NOTICE, subject + " is removed, so consumers will get no more such events"));
+        for (Descriptor heir : later.messages()) {
+            if (earlier.message(heir.getFullName()) == null
+                    && !was.getFields().isEmpty()
+                    && heir.toProto().getFieldList().equals(was.toProto().getFieldList())) {
+                add(ofRename, subject + " is renamed to " + heir.getName() + effect);
+                return;
+            }
+        }
+        add(NOTICE, subject + " is removed, so consumers will get no more such events");
     }
 
     private void field(FieldDescriptor was, Descriptor type) {

@@ -10,7 +10,6 @@ import io.dsfm.statemachine.VersionDifference.Given;
 import io.dsfm.statemachine.VersionDifference.Intent;
 import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.nio.ByteBuffer;
-import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -102,21 +101,15 @@ public final class Intents {
 
     /** Whether {@code more} consists of the changes in {@code fewer}, in order, and at least one other. */
     private static boolean extendsChanges(List<TimerChange> more, List<TimerChange> fewer) {
-        Iterator<TimerChange> candidates = more.iterator();
-        for (TimerChange change : fewer) {
-            boolean isFound = false;
-            while (!isFound && candidates.hasNext()) {
-                TimerChange candidate = candidates.next();
-                isFound = candidate.isScheduled() == change.isScheduled()
-                        && (change.isScheduled()
-                                ? candidate.deadlineNanos() == change.deadlineNanos()
-                                : candidate.timerId() == change.timerId());
-            }
-            if (!isFound) {
-                return false;
-            }
+        int matched = 0;
+        for (int i = 0; i < more.size() && matched < fewer.size(); i++) {
+            TimerChange one = more.get(i);
+            TimerChange other = fewer.get(matched);
+            boolean isSame =
+                    one.isScheduled() ? one.deadlineNanos() == other.deadlineNanos() : one.timerId() == other.timerId();
+            matched += isSame && one.isScheduled() == other.isScheduled() ? 1 : 0;
         }
-        return more.size() > fewer.size();
+        return matched == fewer.size() && more.size() > fewer.size();
     }
 
     private static boolean hasOwnTimers(Schema own, Schema other) {
