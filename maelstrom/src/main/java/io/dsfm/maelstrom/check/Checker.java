@@ -23,9 +23,9 @@ public interface Checker {
             case "g-counter" -> new CounterChecker(true);
             case "pn-counter" -> new CounterChecker(false);
             case "lin-kv" -> new RegisterChecker(MAX_STATES);
-            case "txn-list-append" -> new ListAppendChecker();
-            case "txn-rw-register" -> new RwRegisterChecker();
-            case "kafka" -> new KafkaChecker();
+            case "txn-list-append" -> history -> new ListAppendChecker().check(Operation.of(history));
+            case "txn-rw-register" -> history -> new RwRegisterChecker().check(Operation.of(history));
+            case "kafka" -> history -> new KafkaChecker().check(Operation.of(history));
             default -> throw new IllegalArgumentException("no checker for workload: workload=" + workload);
         };
     }

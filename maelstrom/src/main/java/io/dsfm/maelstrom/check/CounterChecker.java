@@ -20,12 +20,8 @@ record CounterChecker(boolean isGrowing) implements Checker {
     @Override
     public Verdict check(List<HistoryEvent> history) {
         List<Operation> operations = Operation.of(history);
-        List<Operation> additions = operations.stream()
-                .filter(operation -> operation.function().equals("add") && !operation.isFailed())
-                .toList();
-        List<Operation> reads = operations.stream()
-                .filter(operation -> operation.function().equals("read") && operation.isOk())
-                .toList();
+        List<Operation> additions = Operation.possible(operations, "add");
+        List<Operation> reads = Operation.successful(operations, "read");
         List<String> findings = new ArrayList<>();
         for (Operation read : reads) {
             if (!read.value().isIntegralNumber() || !read.value().canConvertToLong()) {

@@ -7,11 +7,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jgrapht.Graph;
 import org.jgrapht.alg.connectivity.KosarajuStrongConnectivityInspector;
 import org.jgrapht.alg.shortestpath.BFSShortestPath;
 import org.jgrapht.graph.AsSubgraph;
 import org.jgrapht.graph.DefaultDirectedGraph;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The dependency graph of transactions. A serial order exists if and only if the graph is acyclic.
@@ -38,14 +40,10 @@ final class DependencyGraph {
         }
     }
 
-    /** Not a record, because JGraphT requires edges to be distinct. */
-    private static final class Edge {
-        private final Reason reason;
-        private final String detail;
-
-        Edge(Reason reason, String detail) {
-            this.reason = reason;
-            this.detail = detail;
+    private record Edge(Operation before, Operation after, Reason reason, String detail) {
+        @Override
+        public String toString() {
+            return before + " " + reason.text + (detail.isEmpty() ? "" : " (" + detail + ")");
         }
     }
 
@@ -55,15 +53,16 @@ final class DependencyGraph {
         graph.addVertex(transaction);
     }
 
-    /** Adds an edge. If the edge already exists, its first reason is kept. */
-    void add(Operation before, Operation after, Reason reason, String detail) {
-        if (!before.equals(after) && graph.containsVertex(before) && graph.containsVertex(after)) {
-            graph.addEdge(before, after, new Edge(reason, detail));
+    /** Adds an edge between known transactions. If the edge already exists, its first reason is kept. */
+    void add(@Nullable Operation before, @Nullable Operation after, Reason reason, String detail) {
+        boolean isPair = before != null && after != null && !before.equals(after);
+        if (isPair && graph.containsVertex(before) && graph.containsVertex(after)) {
+            graph.addEdge(before, after, new Edge(before, after, reason, detail));
         }
     }
 
     /** Adds the transitive reduction of the real-time order. */
-    void addRealTime() {
+    private void addRealTime() {
         record Event(long index, Operation operation, boolean isEnd) {}
         List<Event> events = new ArrayList<>();
         for (Operation operation : graph.vertexSet()) {
@@ -87,8 +86,9 @@ final class DependencyGraph {
         }
     }
 
-    /** Describes one short cycle per strongly connected component. */
+    /** Adds the real-time order, and describes one short cycle per strongly connected component. */
     List<String> cycles() {
+        addRealTime();
         List<String> found = new ArrayList<>();
         // JGraphT's Kosaraju implementation is iterative. A recursive algorithm would overflow the stack on a serial
         // history, which is one long path.
@@ -117,16 +117,9 @@ final class DependencyGraph {
         return shortest;
     }
 
-    private String describe(List<Edge> cycle) {
-        StringBuilder text = new StringBuilder(name(cycle)).append(':');
-        for (Edge edge : cycle) {
-            text.append(' ')
-                    .append(graph.getEdgeSource(edge))
-                    .append(' ')
-                    .append(edge.reason.text)
-                    .append(edge.detail.isEmpty() ? "" : " (" + edge.detail + ")");
-        }
-        return text.append(" the first transaction").toString();
+    private static String describe(List<Edge> cycle) {
+        String steps = cycle.stream().map(Edge::toString).collect(Collectors.joining(" "));
+        return name(cycle) + ": " + steps + " the first transaction";
     }
 
     private static String name(List<Edge> cycle) {

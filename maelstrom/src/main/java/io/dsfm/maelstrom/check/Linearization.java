@@ -40,7 +40,7 @@ final class Linearization {
     private record State(BitSet taken, int value) {}
 
     /** A backtracking point. */
-    private record Choice(int step, int valueBefore, int nextCandidate) {}
+    private record Choice(int step, int valueBefore) {}
 
     private final List<Step> steps;
     private final int maxStates;
@@ -56,9 +56,7 @@ final class Linearization {
         this.steps = steps;
         this.maxStates = maxStates;
         this.byEnd = new Integer[steps.size()];
-        for (int i = 0; i < byEnd.length; i++) {
-            byEnd[i] = i;
-        }
+        Arrays.setAll(byEnd, i -> i);
         Arrays.sort(byEnd, Comparator.comparingLong(i -> steps.get(i).end()));
     }
 
@@ -78,18 +76,17 @@ final class Linearization {
             long limit = steps.get(due).end();
             int chosen = choose(candidate, limit);
             if (chosen >= 0) {
-                int before = value;
-                taken.set(chosen);
-                value = after(steps.get(chosen));
-                if (visited.add(new State((BitSet) taken.clone(), value))) {
+                State next = new State((BitSet) taken.clone(), after(steps.get(chosen)));
+                next.taken().set(chosen);
+                if (visited.add(next)) {
                     if (visited.size() > maxStates) {
                         return Verdict.Outcome.UNKNOWN;
                     }
-                    choices.push(new Choice(chosen, before, chosen + 1));
+                    choices.push(new Choice(chosen, value));
+                    taken.set(chosen);
+                    value = next.value();
                     candidate = taken.nextClearBit(0);
                 } else {
-                    taken.clear(chosen);
-                    value = before;
                     candidate = chosen + 1;
                 }
                 continue;
@@ -104,7 +101,7 @@ final class Linearization {
             Choice last = choices.pop();
             taken.clear(last.step());
             value = last.valueBefore();
-            candidate = last.nextCandidate();
+            candidate = last.step() + 1;
         }
     }
 

@@ -1,7 +1,6 @@
 package io.dsfm.maelstrom.check;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -11,11 +10,11 @@ import java.util.List;
 record MicroOp(String kind, String key, JsonNode value) {
 
     static List<MicroOp> of(Operation transaction) {
-        List<MicroOp> steps = new ArrayList<>();
-        for (JsonNode step : transaction.value()) {
-            steps.add(new MicroOp(step.get(0).asText(), step.get(1).toString(), step.get(2)));
-        }
-        return steps;
+        return transaction
+                .value()
+                .valueStream()
+                .map(step -> new MicroOp(step.get(0).asText(), step.get(1).toString(), step.get(2)))
+                .toList();
     }
 
     boolean isRead() {
@@ -24,8 +23,6 @@ record MicroOp(String kind, String key, JsonNode value) {
 
     /** The elements of a list read, as text. Empty if the list does not exist. */
     List<String> elements() {
-        List<String> elements = new ArrayList<>();
-        value.forEach(element -> elements.add(element.toString()));
-        return elements;
+        return value.valueStream().map(JsonNode::toString).toList();
     }
 }

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ended the completion, or null if the history has none
  */
-record Operation(HistoryEvent invoked, @Nullable HistoryEvent ended) {
+public record Operation(HistoryEvent invoked, @Nullable HistoryEvent ended) {
 
     /** The end of an operation that did not complete successfully. */
     static final long NEVER = Long.MAX_VALUE;
 
     /** Pairs the events of a history, in invocation order. */
-    static List<Operation> of(List<HistoryEvent> history) {
+    public static List<Operation> of(List<HistoryEvent> history) {
         Map<Integer, HistoryEvent> open = new HashMap<>();
         Map<Long, Operation> operations = new TreeMap<>();
         for (HistoryEvent event : history) {
@@ -45,13 +45,39 @@ record Operation(HistoryEvent invoked, @Nullable HistoryEvent ended) {
         return new ArrayList<>(operations.values());
     }
 
+    static List<Operation> successful(List<Operation> operations, String function) {
+        return operations.stream()
+                .filter(operation -> operation.is(function) && operation.isOk())
+                .toList();
+    }
+
+    /** The operations that took effect, or may have. */
+    static List<Operation> possible(List<Operation> operations, String function) {
+        return operations.stream()
+                .filter(operation -> operation.is(function) && !operation.isFailed())
+                .toList();
+    }
+
+    /** An operation without a completion is indeterminate. */
+    public HistoryEvent.Type type() {
+        return ended == null ? HistoryEvent.Type.INFO : ended.type();
+    }
+
+    public double latencyMillis() {
+        return ended == null ? 0 : (ended.timeNanos() - invoked.timeNanos()) / 1e6;
+    }
+
+    boolean is(String function) {
+        return function().equals(function);
+    }
+
     boolean isOk() {
-        return ended != null && ended.type() == HistoryEvent.Type.OK;
+        return type() == HistoryEvent.Type.OK;
     }
 
     /** Whether the operation definitely had no effect. */
     boolean isFailed() {
-        return ended != null && ended.type() == HistoryEvent.Type.FAIL;
+        return type() == HistoryEvent.Type.FAIL;
     }
 
     /** Whether the operation succeeded after all faults were healed. */
@@ -64,12 +90,12 @@ record Operation(HistoryEvent invoked, @Nullable HistoryEvent ended) {
     }
 
     /** The result of a successful operation, otherwise its argument. */
-    JsonNode value() {
+    public JsonNode value() {
         return isOk() && ended != null ? ended.value() : invoked.value();
     }
 
     /** The index of the invocation. */
-    long start() {
+    public long start() {
         return invoked.index();
     }
 

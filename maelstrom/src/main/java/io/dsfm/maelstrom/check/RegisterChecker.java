@@ -22,7 +22,7 @@ record RegisterChecker(int maxStates) implements Checker {
     public Verdict check(List<HistoryEvent> history) {
         Map<String, List<Operation>> keys = new LinkedHashMap<>();
         for (Operation operation : Operation.of(history)) {
-            boolean isOpenRead = operation.function().equals("read") && !operation.isOk();
+            boolean isOpenRead = operation.is("read") && !operation.isOk();
             if (!operation.isFailed() && !isOpenRead) {
                 keys.computeIfAbsent(operation.value().get(0).toString(), key -> new ArrayList<>())
                         .add(operation);
@@ -53,14 +53,14 @@ record RegisterChecker(int maxStates) implements Checker {
         Map<String, Long> firstWritten = new HashMap<>();
         for (Operation operation : operations) {
             JsonNode value = operation.value().get(1);
-            if (!operation.function().equals("read")) {
-                JsonNode written = operation.function().equals("cas") ? value.get(1) : value;
+            if (!operation.is("read")) {
+                JsonNode written = operation.is("cas") ? value.get(1) : value;
                 firstWritten.merge(written.toString(), operation.start(), Math::min);
             }
         }
         for (Operation operation : operations) {
             JsonNode value = operation.value().get(1);
-            boolean isValue = operation.function().equals("read") && !value.isNull();
+            boolean isValue = operation.is("read") && !value.isNull();
             if (isValue && firstWritten.getOrDefault(value.toString(), Operation.NEVER) > operation.end()) {
                 findings.add("phantom: read a value that was never written to key " + key + ": " + operation);
             }
@@ -82,7 +82,7 @@ record RegisterChecker(int maxStates) implements Checker {
         List<Linearization.Step> steps = new ArrayList<>();
         for (Operation operation : operations) {
             JsonNode value = operation.value().get(1);
-            boolean isCas = operation.function().equals("cas");
+            boolean isCas = operation.is("cas");
             steps.add(new Linearization.Step(
                     switch (operation.function()) {
                         case "read" -> Linearization.Kind.READ;

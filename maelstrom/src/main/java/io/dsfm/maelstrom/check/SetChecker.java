@@ -22,15 +22,13 @@ record SetChecker(String adds) implements Checker {
         Map<String, Operation> added = new HashMap<>();
         List<String> findings = new ArrayList<>();
         for (Operation operation : operations) {
-            if (operation.function().equals(adds)) {
+            if (operation.is(adds)) {
                 // If an element is added repeatedly, the first successful addition counts.
                 added.merge(
                         operation.invoked().value().toString(), operation, (one, other) -> one.isOk() ? one : other);
             }
         }
-        List<Operation> reads = operations.stream()
-                .filter(operation -> operation.function().equals("read") && operation.isOk())
-                .toList();
+        List<Operation> reads = Operation.successful(operations, "read");
         Map<String, Operation> observers = new HashMap<>();
         for (Operation read : reads) {
             read.value()

@@ -79,15 +79,12 @@ public final class BuiltinRun {
      */
     public RunResult run() throws IOException, InterruptedException {
         Path directory = RunDirectory.create(options);
-        List<HistoryEvent> events;
-        Map<String, Integer> okCounts;
-        int operations;
-        try (HistoryRecorder history = new HistoryRecorder(directory.resolve("history.jsonl"))) {
+        HistoryRecorder history = new HistoryRecorder(directory.resolve("history.jsonl"));
+        try (history) {
             execute(directory, history);
-            events = history.events();
-            okCounts = history.okCounts();
-            operations = history.operations();
         }
+        List<HistoryEvent> events = history.events();
+        Map<String, Integer> okCounts = history.okCounts();
         Verdict verdict = check(events);
         if (verdict != null && !verdict.findings().isEmpty()) {
             Files.write(directory.resolve("findings.txt"), verdict.findings());
@@ -100,7 +97,7 @@ public final class BuiltinRun {
                 explanation,
                 directory,
                 okCounts,
-                operations,
+                history.operations(),
                 faults,
                 killed,
                 Outage.longest(events),
@@ -223,7 +220,7 @@ public final class BuiltinRun {
             return null;
         });
         long deadline = System.nanoTime() + options.timeLimit().toNanos();
-        while (System.nanoTime() - deadline < 0 && network.error() == null && !hasFailed(nemesisTask)) {
+        while (System.nanoTime() - deadline < 0 && network.error() == null && !nemesisTask.isDone()) {
             TimeUnit.MILLISECONDS.sleep(WATCH_MILLIS);
         }
         // Clients keep running until all faults are healed, so that the history covers recovery too.
@@ -234,17 +231,6 @@ public final class BuiltinRun {
             await(worker, "client");
         }
         faults = nemesis.counts();
-    }
-
-    private static boolean hasFailed(Future<?> nemesisTask) throws InterruptedException {
-        try {
-            if (nemesisTask.isDone()) {
-                nemesisTask.get();
-            }
-            return false;
-        } catch (ExecutionException e) {
-            return true;
-        }
     }
 
     private void finalPhase(List<Worker> workers, ExecutorService threads) throws InterruptedException {

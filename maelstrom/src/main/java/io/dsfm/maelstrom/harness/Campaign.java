@@ -4,7 +4,6 @@ import io.dsfm.maelstrom.check.Checker;
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -39,23 +38,12 @@ final class Campaign {
     private final long startNanos = System.nanoTime();
 
     /**
-     * The parameters of a campaign. {@code timeLimit}, {@code ratePerSecond} and {@code faultInterval} apply to each
-     * test.
+     * The parameters of a campaign.
      *
      * @param duration how long the campaign may go on starting tests
      * @param groups the number of tests that run concurrently
-     * @param seed determines the tests and their seeds
      */
-    record Settings(
-            CampaignGoal goal,
-            Duration duration,
-            int groups,
-            Duration timeLimit,
-            double ratePerSecond,
-            Duration faultInterval,
-            long seed,
-            Path binary,
-            Path store) {
+    record Settings(CampaignGoal goal, Duration duration, int groups, Series series) {
 
         Settings {
             if (groups < 1 || groups > 16) {
@@ -73,14 +61,14 @@ final class Campaign {
 
     /** Runs the campaign and returns the failed tests. */
     List<RunResult> run() throws IOException, InterruptedException {
-        CampaignPlan plan = new CampaignPlan(settings.seed());
+        CampaignPlan plan = new CampaignPlan(settings.series().seed());
         ExecutorService threads = Executors.newFixedThreadPool(settings.groups());
         ExecutorCompletionService<Finished> running = new ExecutorCompletionService<>(threads);
         int active = 0;
         try {
             while (true) {
                 for (FaultKind.Group next = nextGroup(active); next != null; next = nextGroup(active)) {
-                    running.submit(test(next, plan.next(next, settings)));
+                    running.submit(test(next, plan.next(next, settings.series())));
                     active++;
                 }
                 if (active == 0) {
@@ -101,7 +89,9 @@ final class Campaign {
     }
 
     private List<RunResult> failures() {
-        return progress.results().stream().filter(result -> !hasPassed(result)).toList();
+        return progress.results().stream()
+                .filter(result -> !result.isExpectedAndAvailable())
+                .toList();
     }
 
     private FaultKind.@Nullable Group nextGroup(int active) {
@@ -119,43 +109,24 @@ final class Campaign {
     private void add(Finished test) throws IOException {
         RunResult result = test.result();
         progress.end(test.group(), result);
-        CampaignGoal done = progress.done();
-        CampaignGoal goal = settings.goal();
         out.printf(
                 Locale.ROOT,
-                "%4d  %-8s kills %d/%d, links %d/%d, disks %d/%d, clocks %d/%d, members %d/%d  outage %.1f s  %s%n",
+                "%4d  %-8s %s  outage %.1f s  %s%n",
                 progress.results().size(),
                 result.verdict(),
-                done.kills(),
-                goal.kills(),
-                done.linkFaults(),
-                goal.linkFaults(),
-                done.diskFaults(),
-                goal.diskFaults(),
-                done.clockJumps(),
-                goal.clockJumps(),
-                done.memberChanges(),
-                goal.memberChanges(),
-                seconds(result.outage()),
+                progress.summary(),
+                result.outage().seconds(),
                 result.options().summary());
-        if (!hasPassed(result)) {
+        if (!result.isExpectedAndAvailable()) {
             RunReports.printFailure(out, result);
             out.printf(
                     Locale.ROOT,
                     "      no successful operation for %.1f s, after: %s%n",
-                    seconds(result.outage()),
+                    result.outage().seconds(),
                     result.outage().after());
         }
         out.flush();
-        RunReports.writeIndex(settings.store(), progress.results());
-    }
-
-    private static boolean hasPassed(RunResult result) {
-        return result.isExpected() && !result.outage().isTooLong();
-    }
-
-    private static double seconds(Outage outage) {
-        return outage.length().toMillis() / 1000.0;
+        RunReports.writeIndex(settings.series().store(), progress.results());
     }
 
     private String summary() {
@@ -167,8 +138,8 @@ final class Campaign {
                 Locale.ROOT,
                 "processes killed: %d; longest outage with a quorum available: %.1f s; median over"
                         + " the tests: %.1f s",
-                progress.done().kills(),
-                seconds(outages.get(outages.size() - 1)),
-                seconds(outages.get(outages.size() / 2)));
+                progress.done(FaultKind.Group.PROCESSES),
+                outages.get(outages.size() - 1).seconds(),
+                outages.get(outages.size() / 2).seconds());
     }
 }

@@ -2,10 +2,9 @@ package io.dsfm.maelstrom.harness;
 
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import java.util.List;
-import java.util.Map;
 
 /**
- * Fault counts: either the target of a campaign or its progress so far.
+ * The number of faults that a campaign must inject.
  *
  * @param kills processes killed
  * @param linkFaults partitions, slow links and flapping links
@@ -21,24 +20,6 @@ record CampaignGoal(int kills, int linkFaults, int diskFaults, int clockJumps, i
                 throw new IllegalArgumentException("invalid number of faults: " + each + ", accepted: 0 or more");
             }
         }
-    }
-
-    /** The faults injected by these tests. */
-    static CampaignGoal of(List<RunResult> results) {
-        return new CampaignGoal(
-                results.stream().mapToInt(RunResult::killed).sum(),
-                count(results, FaultKind.Group.LINKS),
-                count(results, FaultKind.Group.DISKS),
-                count(results, FaultKind.Group.CLOCKS),
-                count(results, FaultKind.Group.MEMBERS));
-    }
-
-    private static int count(List<RunResult> results, FaultKind.Group group) {
-        return results.stream()
-                .flatMap(result -> result.faults().entrySet().stream())
-                .filter(fault -> fault.getKey().group() == group)
-                .mapToInt(Map.Entry::getValue)
-                .sum();
     }
 
     int of(FaultKind.Group group) {

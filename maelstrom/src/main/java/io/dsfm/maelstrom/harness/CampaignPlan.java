@@ -3,10 +3,10 @@ package io.dsfm.maelstrom.harness;
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import io.dsfm.maelstrom.harness.fault.ShuffledCycle;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.Stream;
 
 /**
  * Generates the tests of a campaign from its seed. Each test focuses on one group of faults, and has snapshots overlap them.
@@ -84,22 +84,10 @@ final class CampaignPlan {
         this.nodeCounts = new ShuffledCycle<>(NODE_COUNTS, random);
     }
 
-    RunOptions next(FaultKind.Group group, Campaign.Settings settings) {
+    RunOptions next(FaultKind.Group group, Series series) {
         int nodes = nodeCounts.draw();
-        return new RunOptions(
-                workloads.draw(),
-                nodes,
-                2 * nodes,
-                settings.ratePerSecond(),
-                settings.timeLimit(),
-                NetworkOptions.PERFECT,
-                Stream.concat(FAULTS.getOrDefault(group, List.of()).stream(), Stream.of(FaultKind.SNAPSHOT))
-                        .toList(),
-                settings.faultInterval(),
-                "committed",
-                seeds.nextInt(1_000_000_000),
-                RunOptions.DEFAULT_MINIMUM_OK,
-                settings.binary(),
-                settings.store());
+        List<FaultKind> faults = new ArrayList<>(FAULTS.get(group));
+        faults.add(FaultKind.SNAPSHOT);
+        return series.test(workloads.draw(), nodes, NetworkOptions.PERFECT, faults, "committed", seeds);
     }
 }

@@ -4,6 +4,7 @@ import io.dsfm.maelstrom.harness.fault.FaultKind.Group;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ final class CampaignProgress {
     private double expected(Group group) {
         int running = runningTests.getOrDefault(group, 0);
         int tests = ended.getOrDefault(group, 0);
-        int done = done().of(group);
+        int done = done(group);
         if (running == 0) {
             return done;
         }
@@ -61,9 +62,25 @@ final class CampaignProgress {
         results.add(result);
     }
 
-    /** The faults injected so far. */
-    CampaignGoal done() {
-        return CampaignGoal.of(results);
+    /** The faults injected so far. Process faults count by the processes that were killed. */
+    int done(Group group) {
+        if (group == Group.PROCESSES) {
+            return results.stream().mapToInt(RunResult::killed).sum();
+        }
+        return results.stream()
+                .flatMap(result -> result.faults().entrySet().stream())
+                .filter(fault -> fault.getKey().group() == group)
+                .mapToInt(Map.Entry::getValue)
+                .sum();
+    }
+
+    String summary() {
+        List<String> parts = new ArrayList<>();
+        for (Group group : Group.values()) {
+            String name = group == Group.PROCESSES ? "kills" : group.name().toLowerCase(Locale.ROOT);
+            parts.add(name + " " + done(group) + "/" + goal.of(group));
+        }
+        return String.join(", ", parts);
     }
 
     List<RunResult> results() {

@@ -55,47 +55,34 @@ public final class Harness implements Callable<Integer> {
             description = "all, campaign: total duration in minutes (default: 20 for all, no limit for campaign)")
     private @Nullable Double minutes;
 
-    @Option(
-            names = "--kills",
-            defaultValue = "1000",
-            description = "campaign: number of processes to kill (default: ${DEFAULT-VALUE})")
-    private int kills;
+    @Option(names = "--kills", description = "campaign: number of processes to kill (default: ${DEFAULT-VALUE})")
+    private int kills = 1000;
 
     @Option(
             names = "--link-faults",
-            defaultValue = "500",
             description = "campaign: number of network faults to inject (default: ${DEFAULT-VALUE})")
-    private int linkFaults;
+    private int linkFaults = 500;
 
     @Option(
             names = "--disk-faults",
-            defaultValue = "200",
             description = "campaign: number of disk faults to inject (default: ${DEFAULT-VALUE})")
-    private int diskFaults;
+    private int diskFaults = 200;
 
     @Option(
             names = "--clock-jumps",
-            defaultValue = "100",
             description = "campaign: number of clock jumps to inject (default: ${DEFAULT-VALUE})")
-    private int clockJumps;
+    private int clockJumps = 100;
 
     @Option(
             names = "--member-changes",
-            defaultValue = "100",
             description = "campaign: number of membership changes to make (default: ${DEFAULT-VALUE})")
-    private int memberChanges;
+    private int memberChanges = 100;
 
-    @Option(
-            names = "--groups",
-            defaultValue = "1",
-            description = "campaign: number of concurrent tests (default: ${DEFAULT-VALUE})")
-    private int groups;
+    @Option(names = "--groups", description = "campaign: number of concurrent tests (default: ${DEFAULT-VALUE})")
+    private int groups = 1;
 
-    @Option(
-            names = "--node-count",
-            defaultValue = "3",
-            description = "number of nodes, 1 to 9 (default: ${DEFAULT-VALUE})")
-    private int nodeCount;
+    @Option(names = "--node-count", description = "number of nodes, 1 to 9 (default: ${DEFAULT-VALUE})")
+    private int nodeCount = 3;
 
     @Option(names = "--concurrency", description = "number of clients (default: twice the node count)")
     private @Nullable Integer concurrency;
@@ -118,11 +105,8 @@ public final class Harness implements Callable<Integer> {
             description = "mean network latency in ms (default: ${DEFAULT-VALUE})")
     private double latency;
 
-    @Option(
-            names = "--latency-dist",
-            defaultValue = "constant",
-            description = "constant, uniform or exponential (default: ${DEFAULT-VALUE})")
-    private String latencyShape = "";
+    @Option(names = "--latency-dist", description = "constant, uniform or exponential (default: ${DEFAULT-VALUE})")
+    private String latencyShape = "constant";
 
     @Option(
             names = "--loss",
@@ -144,13 +128,12 @@ public final class Harness implements Callable<Integer> {
 
     @Option(
             names = "--nemesis",
-            defaultValue = "none",
             description =
                     "comma-separated faults: partition, kill, power, pause, clock, restart-all, power-all, slow-link, flapping-link,"
                             + " closed-links, isolated-leader, membership,"
                             + " disk-full, disk-slow, disk-error, disk-lost, torn-write, bit-flip, snapshot; or none"
                             + " (default: ${DEFAULT-VALUE})")
-    private String nemesis = "";
+    private String nemesis = "none";
 
     @Option(
             names = "--nemesis-interval",
@@ -158,17 +141,11 @@ public final class Harness implements Callable<Integer> {
             description = "mean seconds that a fault lasts, and between faults (default: ${DEFAULT-VALUE})")
     private double nemesisInterval;
 
-    @Option(
-            names = "--release",
-            defaultValue = "committed",
-            description = "release level: committed, covered or local (default: ${DEFAULT-VALUE})")
-    private String release = "";
+    @Option(names = "--release", description = "release level: committed, covered or local (default: ${DEFAULT-VALUE})")
+    private String release = "committed";
 
-    @Option(
-            names = "--min-ok",
-            defaultValue = "" + RunOptions.DEFAULT_MINIMUM_OK,
-            description = "minimum successful operations of each type (default: ${DEFAULT-VALUE})")
-    private int minimumOk;
+    @Option(names = "--min-ok", description = "minimum successful operations of each type (default: ${DEFAULT-VALUE})")
+    private int minimumOk = RunOptions.DEFAULT_MINIMUM_OK;
 
     @Option(names = "--seed", description = "random seed (default: derived from the clock, and printed)")
     private @Nullable Long seed;
@@ -222,37 +199,25 @@ public final class Harness implements Callable<Integer> {
         };
     }
 
-    private int runMatrix() throws IOException, InterruptedException {
+    private Series series(String name) {
         requireBinary();
         long startSeed = startSeed();
-        out.println("seed of the matrix: " + startSeed);
-        Matrix.MatrixOptions options = new Matrix.MatrixOptions(
-                minutes == null ? MATRIX_DURATION : seconds("minutes", minutes * 60),
-                1,
-                seconds("time-limit", timeLimit),
-                rate,
-                seconds("nemesis-interval", nemesisInterval),
-                startSeed,
-                binary,
-                store);
-        List<RunResult> results = new Matrix(options, this::checker, out).run();
+        out.println("seed of the " + name + ": " + startSeed);
+        Duration limit = seconds("time-limit", timeLimit);
+        return new Series(limit, rate, seconds("nemesis-interval", nemesisInterval), startSeed, binary, store);
+    }
+
+    private int runMatrix() throws IOException, InterruptedException {
+        Matrix matrix = new Matrix(series("matrix"), this::checker, out);
+        List<RunResult> results = matrix.run(minutes == null ? MATRIX_DURATION : seconds("minutes", minutes * 60), 1);
         return results.stream().allMatch(RunResult::isExpected) ? 0 : EXIT_UNEXPECTED;
     }
 
     private int runCampaign() throws IOException, InterruptedException {
-        requireBinary();
-        long startSeed = startSeed();
-        out.println("seed of the campaign: " + startSeed);
-        Campaign.Settings settings = new Campaign.Settings(
-                new CampaignGoal(kills, linkFaults, diskFaults, clockJumps, memberChanges),
-                minutes == null ? ChronoUnit.FOREVER.getDuration() : seconds("minutes", minutes * 60),
-                groups,
-                seconds("time-limit", timeLimit),
-                rate,
-                seconds("nemesis-interval", nemesisInterval),
-                startSeed,
-                binary,
-                store);
+        Series series = series("campaign");
+        CampaignGoal goal = new CampaignGoal(kills, linkFaults, diskFaults, clockJumps, memberChanges);
+        Duration duration = minutes == null ? ChronoUnit.FOREVER.getDuration() : seconds("minutes", minutes * 60);
+        Campaign.Settings settings = new Campaign.Settings(goal, duration, groups, series);
         return new Campaign(settings, this::checker, out).run().isEmpty() ? 0 : EXIT_UNEXPECTED;
     }
 

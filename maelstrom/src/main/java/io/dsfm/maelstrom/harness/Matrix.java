@@ -3,7 +3,6 @@ package io.dsfm.maelstrom.harness;
 import io.dsfm.maelstrom.check.Checker;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,40 +15,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread.
  */
-public record Matrix(MatrixOptions options, Function<String, @Nullable Checker> checkers, PrintStream out) {
+record Matrix(Series series, Function<String, @Nullable Checker> checkers, PrintStream out) {
 
-    /**
-     * The parameters of a matrix. {@code timeLimit}, {@code ratePerSecond} and {@code faultInterval} apply to each
-     * test.
-     *
-     * @param duration the time budget; a test starts only if it is expected to finish within it
-     * @param minRuns the number of tests to run even if the budget is exceeded
-     * @param seed determines the tests and their seeds
-     */
-    public record MatrixOptions(
-            Duration duration,
-            int minRuns,
-            Duration timeLimit,
-            double ratePerSecond,
-            Duration faultInterval,
-            long seed,
-            Path binary,
-            Path store) {}
-
-    /** Runs the tests and returns all results. */
-    public List<RunResult> run() throws IOException, InterruptedException {
-        MatrixPlan plan = new MatrixPlan(options.seed());
+    /** Runs at least {@code minRuns} tests, and then each test that is expected to finish within the duration. */
+    List<RunResult> run(Duration duration, int minRuns) throws IOException, InterruptedException {
+        MatrixPlan plan = new MatrixPlan(series.seed());
         long start = System.nanoTime();
         List<RunResult> results = new ArrayList<>();
-        long longestNanos = options.timeLimit().toNanos();
+        long longestNanos = series.timeLimit().toNanos();
         do {
             long runStart = System.nanoTime();
-            RunOptions next = plan.next(
-                    options.timeLimit(),
-                    options.ratePerSecond(),
-                    options.faultInterval(),
-                    options.binary(),
-                    options.store());
+            RunOptions next = plan.next(series);
             RunResult result = new BuiltinRun(next, checkers.apply(next.workload())).run();
             results.add(result);
             out.println(line(results.size(), System.nanoTime() - runStart, result));
@@ -57,11 +33,9 @@ public record Matrix(MatrixOptions options, Function<String, @Nullable Checker> 
                 RunReports.printFailure(out, result);
             }
             out.flush();
-            RunReports.writeIndex(options.store(), results);
+            RunReports.writeIndex(series.store(), results);
             longestNanos = Math.max(longestNanos, System.nanoTime() - runStart);
-        } while (results.size() < options.minRuns()
-                || System.nanoTime() - start + longestNanos
-                        <= options.duration().toNanos());
+        } while (results.size() < minRuns || System.nanoTime() - start + longestNanos <= duration.toNanos());
         out.println();
         out.print(RunReports.table(results));
         return results;

@@ -5,8 +5,6 @@ import io.dsfm.maelstrom.harness.fault.ShuffledCycle;
 import io.dsfm.maelstrom.harness.net.Latency;
 import io.dsfm.maelstrom.harness.net.Latency.Shape;
 import io.dsfm.maelstrom.harness.net.NetworkOptions;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -102,22 +100,10 @@ final class MatrixPlan {
         return new NetworkOptions(new Latency(shape, meanMillis), 0, 0, 0);
     }
 
-    RunOptions next(Duration timeLimit, double ratePerSecond, Duration faultInterval, Path binary, Path store) {
+    RunOptions next(Series series) {
         int nodeCount = nodeCounts.draw();
         String release = releases.draw();
-        return new RunOptions(
-                workloads.draw(),
-                nodeCount,
-                2 * nodeCount,
-                ratePerSecond,
-                timeLimit,
-                networks.draw(),
-                release.equals("committed") ? committedFaults.draw() : faults.draw(),
-                faultInterval,
-                release,
-                seeds.nextInt(1_000_000_000),
-                RunOptions.DEFAULT_MINIMUM_OK,
-                binary,
-                store);
+        ShuffledCycle<List<FaultKind>> tolerated = release.equals("committed") ? committedFaults : faults;
+        return series.test(workloads.draw(), nodeCount, networks.draw(), tolerated.draw(), release, seeds);
     }
 }

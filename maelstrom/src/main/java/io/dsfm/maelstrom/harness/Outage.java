@@ -23,6 +23,10 @@ public record Outage(Duration length, String after) {
     /** No outage. */
     public static final Outage NONE = new Outage(Duration.ZERO, "");
 
+    double seconds() {
+        return length.toMillis() / 1000.0;
+    }
+
     /** Whether the group should have recovered sooner. */
     boolean isTooLong() {
         return length.compareTo(MAX_ACCEPTED) > 0;

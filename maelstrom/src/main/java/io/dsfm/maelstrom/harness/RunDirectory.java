@@ -1,15 +1,13 @@
 package io.dsfm.maelstrom.harness;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dsfm.maelstrom.harness.process.NodeDisk;
 import io.dsfm.maelstrom.protocol.Message;
 import io.dsfm.ratis.harness.report.ReportFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The output of a run: {@code options.json}, {@code history.jsonl}, {@code result.json} and a log per node. The nodes'
@@ -38,7 +36,7 @@ final class RunDirectory {
                     .put("seed", options.seed())
                     .put("binary", options.binary().toAbsolutePath().toString())
                     .put("repeat", options.repeatCommand());
-            write(directory.resolve("options.json"), node);
+            Files.writeString(directory.resolve("options.json"), ReportFiles.json(node));
             return directory;
         }
         throw new IOException("too many runs with this seed; delete old run directories: directory=" + parent
@@ -61,23 +59,11 @@ final class RunDirectory {
                 .put("longestOutageMillis", result.outage().length().toMillis())
                 .put("longestOutageAfter", result.outage().after());
         node.set("messages", Message.JSON.valueToTree(result.messages()));
-        write(result.directory().resolve("result.json"), node);
-        if (result.isExpected() && !result.outage().isTooLong()) {
-            delete(result.directory().resolve("data"));
-        }
-    }
-
-    private static void write(Path path, ObjectNode node) throws IOException {
-        Files.writeString(path, ReportFiles.json(node));
-    }
-
-    private static void delete(Path directory) throws IOException {
-        List<Path> paths;
-        try (Stream<Path> walk = Files.walk(directory)) {
-            paths = walk.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path path : paths) {
-            Files.delete(path);
+        Files.writeString(result.directory().resolve("result.json"), ReportFiles.json(node));
+        if (result.isExpectedAndAvailable()) {
+            Path data = result.directory().resolve("data");
+            NodeDisk.clear(data);
+            Files.delete(data);
         }
     }
 }

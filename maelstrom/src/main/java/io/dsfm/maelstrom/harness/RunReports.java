@@ -83,7 +83,7 @@ final class RunReports {
         settings.put("processes killed", Integer.toString(result.killed()));
         settings.put(
                 "longest outage with a quorum",
-                Numbers.fixed(result.outage().length().toMillis() / 1e3, 1) + " s, after: "
+                Numbers.fixed(result.outage().seconds(), 1) + " s, after: "
                         + result.outage().after());
         settings.put("repeat with", options.repeatCommand());
         String verdict = result.verdict() + (result.explanation().isEmpty() ? "" : ": " + result.explanation());
@@ -101,15 +101,11 @@ final class RunReports {
 
     /** Writes the store's {@code index.html}. Called after every run, so that an aborted series has an index too. */
     static void writeIndex(Path store, List<RunResult> results) throws IOException {
-        Map<String, List<String>> runs = new LinkedHashMap<>();
-        List<String> unexpected = new ArrayList<>();
+        List<RunReport.Entry> runs = new ArrayList<>();
         for (RunResult result : results) {
             String path = store.relativize(result.directory()).toString();
-            runs.put(path, List.of(result.options().summary(), result.verdict()));
-            if (!result.isExpected()) {
-                unexpected.add(path);
-            }
+            runs.add(new RunReport.Entry(path, result.options().summary(), result.verdict(), result.isExpected()));
         }
-        RunReport.writeIndex(store.resolve("index.html"), runs, unexpected);
+        RunReport.writeIndex(store.resolve("index.html"), runs);
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.maelstrom.harness;
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import io.dsfm.maelstrom.harness.net.NetworkCounts;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -40,33 +41,31 @@ public record RunResult(
     /** The possible outcomes of a run. */
     public enum Outcome {
         /** The history is valid, and enough operations succeeded. */
-        VALID("valid"),
+        VALID,
         /** The history is invalid. */
-        REFUTED("REFUTED"),
+        REFUTED,
         /** The checker reached its limits without a verdict. */
-        UNKNOWN("UNKNOWN"),
+        UNKNOWN,
         /** The history is valid, but too few operations succeeded for that to mean anything. */
-        VACUOUS("VACUOUS"),
+        VACUOUS,
         /** A node violated the protocol, exited, failed to start, or did not recover from the faults. */
-        BROKEN("BROKEN"),
+        BROKEN,
         /** Enough operations succeeded, but the history was not checked. */
-        UNCHECKED("unchecked");
+        UNCHECKED;
 
-        private final String label;
-
-        Outcome(String label) {
-            this.label = label;
-        }
-
-        /** The name used in reports. */
+        /** The name used in reports, where failures stand out in capitals. */
         public String label() {
-            return label;
+            return this == VALID || this == UNCHECKED ? name().toLowerCase(Locale.ROOT) : name();
         }
     }
 
     /** Whether the run passed, given the guarantees of its release level. */
     public boolean isExpected() {
         return outcome == Outcome.VALID || outcome == Outcome.UNCHECKED || isRefutedAsDocumented();
+    }
+
+    boolean isExpectedAndAvailable() {
+        return isExpected() && !outage.isTooLong();
     }
 
     /** Whether the run found only the anomalies that {@code local} permits after a leader change. */

@@ -116,51 +116,40 @@ final class Worker {
      * was skipped in a phase with only reads.
      */
     private @Nullable JsonNode perform(@Nullable Invocation given) throws InterruptedException {
-        RpcClient openRpc = rpc;
-        WorkloadClient openClient = client;
-        if (openRpc == null || openClient == null) {
-            openRpc = new RpcClient(network);
-            openClient = workload.client(new NodeRpc(openRpc, node, timeout));
-            rpc = openRpc;
-            client = openClient;
+        if (client == null) {
+            rpc = new RpcClient(network);
+            client = workload.client(new NodeRpc(rpc, node, timeout));
         }
         Invocation operation;
         synchronized (workload) {
-            operation = openClient.prepare(given == null ? workload.next(thread) : given);
+            operation = client.prepare(given == null ? workload.next(thread) : given);
         }
         if (operation.hasEffect() && !writes.isOpen(node)) {
             return null;
         }
         history.add(HistoryEvent.Type.INVOKE, process, operation.function(), operation.value(), null);
         try {
-            JsonNode result = openClient.invoke(operation);
+            JsonNode result = client.invoke(operation);
             history.add(
                     HistoryEvent.Type.OK, process, operation.function(), result, operation.isFinal() ? FINAL : null);
             return result;
         } catch (RpcException e) {
-            if (e.isDefinite() || !operation.hasEffect()) {
-                history.add(HistoryEvent.Type.FAIL, process, operation.function(), operation.value(), e.getMessage());
-                if (e.code() == ErrorCode.TIMEOUT.code() && !workload.hasReusableClients()) {
-                    process += concurrency; // the replacement client loses its read positions
-                    closeClient(openRpc);
-                }
-            } else {
-                history.add(HistoryEvent.Type.INFO, process, operation.function(), operation.value(), e.getMessage());
+            boolean isUnknown = !e.isDefinite() && operation.hasEffect();
+            HistoryEvent.Type type = isUnknown ? HistoryEvent.Type.INFO : HistoryEvent.Type.FAIL;
+            history.add(type, process, operation.function(), operation.value(), e.getMessage());
+            if (isUnknown) {
                 synchronized (workload) {
                     workload.onInfo(operation);
                 }
+            }
+            if ((isUnknown || e.code() == ErrorCode.TIMEOUT.code()) && !workload.hasReusableClients()) {
+                rpc.close();
+                client = null;
+            }
+            if (isUnknown || client == null) { // a replacement client has lost its read positions
                 process += concurrency;
-                if (!workload.hasReusableClients()) {
-                    closeClient(openRpc);
-                }
             }
             return null;
         }
-    }
-
-    private void closeClient(RpcClient given) {
-        given.close();
-        rpc = null;
-        client = null;
     }
 }

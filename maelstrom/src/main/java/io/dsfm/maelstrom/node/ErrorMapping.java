@@ -25,11 +25,6 @@ final class ErrorMapping {
                 : ErrorCode.CRASH;
     }
 
-    /** The error for a failed read, which is always definite because reads have no effect. */
-    static ErrorCode ofRead() {
-        return ErrorCode.TEMPORARILY_UNAVAILABLE;
-    }
-
     /** The error for an input that the store rejected. The input is in the log but changed nothing. */
     static RequestException of(Status status) {
         return switch (status) {

@@ -63,20 +63,12 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
 
     /** Returns the reply that is safe to send to a client: the released one, or the final one after a rejection. */
     static CompletableFuture<byte[]> reply(Submission submission, Layer layer) {
-        CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        submission
+        return submission
                 .released()
                 .thenCompose(first -> layer.isRejection(first.reply())
                         ? submission.settled()
                         : CompletableFuture.completedFuture(first))
-                .whenComplete((result, failure) -> {
-                    if (failure == null) {
-                        reply.complete(result.reply());
-                    } else {
-                        reply.completeExceptionally(ErrorMapping.cause(failure));
-                    }
-                });
-        return reply;
+                .thenApply(result -> result.reply());
     }
 
     /** Runs a linearizable query. */

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -122,11 +123,8 @@ final class MaelstromNetwork implements PeerNetwork {
     }
 
     private static Optional<PeerMessage> message(String name) {
-        for (PeerMessage message : PeerMessage.values()) {
-            if (name(message).equals(name)) {
-                return Optional.of(message);
-            }
-        }
-        return Optional.empty();
+        return Stream.of(PeerMessage.values())
+                .filter(message -> name(message).equals(name))
+                .findFirst();
     }
 }

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,12 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class MaelstromNode implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(MaelstromNode.class);
-    private static final String CLOCK_JUMP = "dsfm_clock_jump";
-    private static final String STATUS = "dsfm_status";
-    private static final String SNAPSHOT = "dsfm_snapshot";
-    private static final String LINKS = "dsfm_links";
-    private static final String MEMBERS = "dsfm_members";
-    private static final String CHANGE = "dsfm_change";
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 2;
     private static final int EXIT_NOT_RESTORED = 3;
@@ -78,14 +73,8 @@ public final class MaelstromNode implements AutoCloseable {
     }
 
     private static void exit(int code) {
-        Daemons.start("exit-deadline", () -> {
-            try {
-                Thread.sleep(CLOSE_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            Runtime.getRuntime().halt(code);
-        });
+        CompletableFuture.delayedExecutor(CLOSE_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(() -> Runtime.getRuntime().halt(code));
         System.exit(code);
     }
 
@@ -103,23 +92,47 @@ public final class MaelstromNode implements AutoCloseable {
                     message.source(),
                     message.destination(),
                     type);
-        } else if (type.equals(CLOCK_JUMP)) {
-            onClockJump(started, message);
-        } else if (type.equals(SNAPSHOT)) {
-            onSnapshot(started, message);
-        } else if (type.equals(STATUS)) {
-            reply(message, Message.newBody(STATUS + "_ok").put("fit", started.isFitToLead()));
-        } else if (type.equals(LINKS)) {
-            List<String> closed = texts(message.body().path("closed"));
-            LOG.info("links changed: closed={}", closed);
-            started.closeLinks(closed);
-            reply(message, Message.newBody(LINKS + "_ok"));
-        } else if (type.equals(MEMBERS)) {
-            replyLater(message, started.admin().status().thenApply(MaelstromNode::members));
-        } else if (type.equals(CHANGE)) {
-            onChange(started, message);
         } else {
-            started.onMessage(message);
+            dispatch(started, message);
+        }
+    }
+
+    private void dispatch(GroupNode started, Message message) {
+        ObjectNode body = message.body();
+        ObjectNode ok = Message.newBody(message.type() + "_ok");
+        switch (message.type()) {
+            case "dsfm_clock_jump" -> {
+                long millis = body.path("offset_millis").longValue();
+                started.setClock(millis);
+                LOG.info("clock offset changed: offsetMillis={}", millis);
+                reply(message, ok);
+            }
+            case "dsfm_snapshot" -> {
+                started.snapshot().whenComplete(MaelstromNode::logSnapshot);
+                reply(message, ok);
+            }
+            case "dsfm_status" -> reply(message, ok.put("fit", started.isFitToLead()));
+            case "dsfm_links" -> {
+                List<String> closed = Message.texts(body.path("closed"));
+                LOG.info("links changed: closed={}", closed);
+                started.closeLinks(closed);
+                reply(message, ok);
+            }
+            case "dsfm_members" -> replyLater(message, started.admin().status().thenApply(MaelstromNode::members));
+            case "dsfm_change" -> {
+                String action = body.path("action").asText();
+                String node = body.path("node").asText();
+                replyLater(message, started.admin().change(action, node).thenApply(done -> ok));
+            }
+            default -> started.onMessage(message);
+        }
+    }
+
+    private static void logSnapshot(@Nullable Long index, @Nullable Throwable failure) {
+        if (failure == null) {
+            LOG.info("requested snapshot taken: index={}", index);
+        } else {
+            LOG.info("requested snapshot not taken: {}", failure.toString());
         }
     }
 
@@ -134,7 +147,7 @@ public final class MaelstromNode implements AutoCloseable {
         }
         ObjectNode body = message.body();
         self = body.path("node_id").asText("");
-        List<String> all = texts(body.path("node_ids"));
+        List<String> all = Message.texts(body.path("node_ids"));
         try {
             DataDirectory chosen = DataDirectory.of(options, self);
             data = chosen;
@@ -169,33 +182,8 @@ public final class MaelstromNode implements AutoCloseable {
         }
     }
 
-    private void onClockJump(GroupNode started, Message message) {
-        long millis = message.body().path("offset_millis").longValue();
-        started.setClock(millis);
-        LOG.info("clock offset changed: offsetMillis={}", millis);
-        reply(message, Message.newBody(CLOCK_JUMP + "_ok"));
-    }
-
-    /** Replies immediately, and only logs the outcome. */
-    private void onSnapshot(GroupNode started, Message message) {
-        var unused = started.snapshot().whenComplete((index, failure) -> {
-            if (failure == null) {
-                LOG.info("requested snapshot taken: index={}", index);
-            } else {
-                LOG.info("requested snapshot not taken: {}", failure.toString());
-            }
-        });
-        reply(message, Message.newBody(SNAPSHOT + "_ok"));
-    }
-
-    private void onChange(GroupNode started, Message message) {
-        String action = message.body().path("action").asText();
-        String node = message.body().path("node").asText();
-        replyLater(message, started.admin().change(action, node).thenApply(done -> Message.newBody(CHANGE + "_ok")));
-    }
-
     private static ObjectNode members(Status status) {
-        ObjectNode body = Message.newBody(MEMBERS + "_ok")
+        ObjectNode body = Message.newBody("dsfm_members_ok")
                 .put("leads", status.getLeaderReady())
                 .put("term", status.getTerm())
                 .put("last_index", status.getLastLogIndex())
@@ -206,12 +194,8 @@ public final class MaelstromNode implements AutoCloseable {
         return body;
     }
 
-    private static List<String> texts(JsonNode array) {
-        return array.valueStream().map(JsonNode::asText).toList();
-    }
-
     private static ObjectNode error(Throwable failure) {
-        return Message.newBody("error").put("code", ErrorCode.CRASH.code()).put("text", failure.getMessage());
+        return Message.error(ErrorCode.CRASH, failure.getMessage());
     }
 
     private void replyLater(Message message, CompletableFuture<ObjectNode> body) {

@@ -76,7 +76,7 @@ record NodeOptions(
      */
     static NodeOptions of(Map<String, String> environment) {
         Reader reader = new Reader(environment);
-        Layer layer = reader.layer("DSFM_LAYER");
+        Layer layer = reader.choice("DSFM_LAYER", "spi", "service").equals("spi") ? Layer.SPI : Layer.SERVICE;
         String workload = reader.text("DSFM_WORKLOAD", layer == Layer.SERVICE ? Layer.SERVICE_WORKLOAD : "");
         WorkloadRouter.require(workload);
         if (layer == Layer.SERVICE && !workload.equals(Layer.SERVICE_WORKLOAD)) {
@@ -151,10 +151,6 @@ record NodeOptions(
                         "invalid value: " + name + "=" + text + ", accepted: " + String.join(", ", accepted));
             }
             return text;
-        }
-
-        Layer layer(String name) {
-            return choice(name, "spi", "service").equals("spi") ? Layer.SPI : Layer.SERVICE;
         }
 
         boolean flag(String name) {

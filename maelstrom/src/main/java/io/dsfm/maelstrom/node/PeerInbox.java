@@ -1,16 +1,16 @@
 package io.dsfm.maelstrom.node;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.Message;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,35 +29,25 @@ final class PeerInbox implements AutoCloseable {
     private final String node;
     private final long holdNanos;
     private final PeerRpc.Receiver receiver;
-    private final Answers answers;
-    private final ScheduledExecutorService timer;
-    private final ExecutorService executor;
+    private final Consumer<ObjectNode> respond;
+    private final ScheduledThreadPoolExecutor executor;
     private Resequencer<Message> order;
     private long run = NONE;
     private @Nullable Future<?> alarm;
 
-    /** Sends a response: either the data or a failure. */
-    interface Answers {
-        void answer(String node, long requestRun, long number, byte[] data, @Nullable Throwable failure);
-    }
-
-    PeerInbox(String node, long holdNanos, PeerRpc.Receiver receiver, Answers answers, ScheduledExecutorService timer) {
+    PeerInbox(String node, long holdNanos, PeerRpc.Receiver receiver, Consumer<ObjectNode> respond) {
         this.node = node;
         this.holdNanos = holdNanos;
         this.receiver = receiver;
-        this.answers = answers;
-        this.timer = timer;
+        this.respond = respond;
         this.order = new Resequencer<>(holdNanos);
-        this.executor = Executors.newSingleThreadExecutor(Daemons.named("peer-rpc-" + node));
+        this.executor = new ScheduledThreadPoolExecutor(1, Daemons.named("peer-rpc-" + node), new DiscardPolicy());
+        executor.setRemoveOnCancelPolicy(true);
     }
 
     /** Runs a task on this peer's thread, unless closed. */
     void execute(Runnable task) {
-        try {
-            executor.execute(task);
-        } catch (RejectedExecutionException e) {
-            // closed, so the task is dropped
-        }
+        executor.execute(task);
     }
 
     /** Enqueues a request or one-way message. */
@@ -78,21 +68,13 @@ final class PeerInbox implements AutoCloseable {
 
     private void deliver(List<Message> messages) {
         messages.forEach(this::deliver);
-        Future<?> before = alarm;
-        if (before != null) {
-            before.cancel(false);
-            alarm = null;
+        if (alarm != null) {
+            alarm.cancel(false);
         }
         long due = order.dueNanos();
         if (due != Resequencer.NEVER) {
-            try {
-                alarm = timer.schedule(
-                        () -> execute(() -> deliver(order.expire(System.nanoTime()))),
-                        Math.max(0, due - System.nanoTime()),
-                        TimeUnit.NANOSECONDS);
-            } catch (RejectedExecutionException e) {
-                // closed, so held messages are dropped
-            }
+            Runnable expire = () -> deliver(order.expire(System.nanoTime()));
+            alarm = executor.schedule(expire, due - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -107,8 +89,13 @@ final class PeerInbox implements AutoCloseable {
             } else if (message.type().equals(PeerRpc.TELL)) {
                 receiver.onTell(node, method, data);
             } else {
+                ObjectNode response =
+                        Message.newBody(PeerRpc.ANSWER).put("run", sendersRun).put("n", number);
                 ask(method, data)
-                        .whenComplete((answer, failure) -> answers.answer(node, sendersRun, number, answer, failure));
+                        .handle((answer, failure) -> failure == null
+                                ? response.put("data", answer)
+                                : response.put("failure", String.valueOf(failure.getMessage())))
+                        .thenAccept(respond);
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("cannot handle message: from={}, what={}, {}", node, method, e.toString());

@@ -16,7 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Node-to-node RPC over Maelstrom messages. There are three types: {@code dsfm_ask} (request), {@code dsfm_tell}
@@ -54,6 +53,10 @@ final class PeerRpc implements AutoCloseable {
     private static final class Outbound {
         private long last;
         private final Map<Long, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
+
+        void fail(String why) {
+            List.copyOf(pending.values()).forEach(answer -> answer.completeExceptionally(new PeerException(why)));
+        }
     }
 
     /**
@@ -69,7 +72,7 @@ final class PeerRpc implements AutoCloseable {
         timer.setRemoveOnCancelPolicy(true);
         for (String other : others) {
             outbound.put(other, new Outbound());
-            inbound.put(other, new PeerInbox(other, holdTime.toNanos(), receiver, this::answer, timer));
+            inbound.put(other, new PeerInbox(other, holdTime.toNanos(), receiver, body -> respond(other, body)));
         }
     }
 
@@ -93,34 +96,23 @@ final class PeerRpc implements AutoCloseable {
             peer.pending.put(number, answer);
             out.accept(new Message(self, node, body.put("n", number)));
         }
-        scheduleTimeout(peer, number, answer, timeout, "request timed out: node=" + node + ", what=" + method);
-        return answer;
-    }
-
-    private void scheduleTimeout(
-            Outbound peer, long number, CompletableFuture<byte[]> answer, Duration timeout, String timeoutMessage) {
+        answer.whenComplete((bytes, failure) -> peer.pending.remove(number));
+        String late = "request timed out: node=" + node + ", what=" + method + ", timeoutMillis=" + timeout.toMillis();
+        Runnable expire = () -> answer.completeExceptionally(new PeerException(late));
         try {
-            var overdue = timer.schedule(
-                    () -> answer.completeExceptionally(
-                            new PeerException(timeoutMessage + ", timeoutMillis=" + timeout.toMillis())),
-                    timeout.toNanos(),
-                    TimeUnit.NANOSECONDS);
-            answer.whenComplete((bytes, failure) -> {
-                peer.pending.remove(number);
-                overdue.cancel(false);
-            });
+            var overdue = timer.schedule(expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            answer.whenComplete((bytes, failure) -> overdue.cancel(false));
         } catch (RejectedExecutionException e) {
-            peer.pending.remove(number);
             answer.completeExceptionally(new PeerException("this node is closed"));
         }
+        return answer;
     }
 
     /** Fails the pending requests to a node. */
     void failPending(String node) {
         Outbound peer = outbound.get(node);
         if (peer != null) {
-            PeerException closed = new PeerException("the link is closed: node=" + node);
-            List.copyOf(peer.pending.values()).forEach(answer -> answer.completeExceptionally(closed));
+            peer.fail("the link is closed: node=" + node);
         }
     }
 
@@ -140,17 +132,10 @@ final class PeerRpc implements AutoCloseable {
         return Message.newBody(type).put("run", run).put("what", method).put("data", data);
     }
 
-    private void answer(String node, long requestRun, long number, byte[] data, @Nullable Throwable failure) {
-        if (isClosed) {
-            return;
+    private void respond(String node, ObjectNode body) {
+        if (!isClosed) {
+            out.accept(new Message(self, node, body));
         }
-        ObjectNode body = Message.newBody(ANSWER).put("run", requestRun).put("n", number);
-        if (failure == null) {
-            body.put("data", data);
-        } else {
-            body.put("failure", String.valueOf(failure.getMessage()));
-        }
-        out.accept(new Message(self, node, body));
     }
 
     /** Whether a message has one of this class's three types. */
@@ -200,9 +185,6 @@ final class PeerRpc implements AutoCloseable {
         isClosed = true;
         timer.shutdownNow();
         inbound.values().forEach(PeerInbox::close);
-        PeerException closed = new PeerException("this node is closed");
-        outbound.values()
-                .forEach(peer ->
-                        List.copyOf(peer.pending.values()).forEach(answer -> answer.completeExceptionally(closed)));
+        outbound.values().forEach(peer -> peer.fail("this node is closed"));
     }
 }

@@ -9,9 +9,9 @@ import io.dsfm.maelstrom.workload.RequestException;
 import io.dsfm.maelstrom.workload.WorkloadRouter;
 import io.dsfm.maelstrom.workload.store.Step;
 import java.time.Duration;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,15 +47,7 @@ final class RequestHandler {
     private final NodeOptions options;
     private final Outbox out;
     private final LongSupplier nanoClock;
-    private final Map<RequestId, Boolean> seen = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<RequestId, Boolean> eldest) {
-            return size() > REMEMBERED;
-        }
-    };
-
+    private final Set<RequestId> seen = new LinkedHashSet<>();
     private volatile boolean isClosed;
 
     private record RequestId(String client, long id) {}
@@ -94,8 +86,11 @@ final class RequestHandler {
             return;
         }
         RequestId requestId = new RequestId(message.source(), id.longValue());
-        if (seen.put(requestId, true) != null) {
+        if (!seen.add(requestId)) {
             return;
+        }
+        if (seen.size() > REMEMBERED) {
+            seen.remove(seen.iterator().next());
         }
         try {
             Request request = workloads.parse(message.type(), body);
@@ -148,7 +143,8 @@ final class RequestHandler {
 
     private void onDone(Call call, Request.Answer answer, boolean isUpdate, byte[] reply, @Nullable Throwable failure) {
         if (failure != null) {
-            ErrorCode code = isUpdate ? ErrorMapping.ofUpdate(failure) : ErrorMapping.ofRead();
+            // A failed read is always definite, because reads have no effect.
+            ErrorCode code = isUpdate ? ErrorMapping.ofUpdate(failure) : ErrorCode.TEMPORARILY_UNAVAILABLE;
             error(call, code, ErrorMapping.cause(failure).getMessage());
             return;
         }
@@ -163,7 +159,7 @@ final class RequestHandler {
     }
 
     private void error(Call call, ErrorCode code, @Nullable String text) {
-        reply(call, Message.newBody("error").put("code", code.code()).put("text", String.valueOf(text)));
+        reply(call, Message.error(code, String.valueOf(text)));
     }
 
     private void reply(Call call, ObjectNode body) {

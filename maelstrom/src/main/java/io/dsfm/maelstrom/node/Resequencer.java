@@ -3,7 +3,6 @@ package io.dsfm.maelstrom.node;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -77,13 +76,9 @@ final class Resequencer<T> {
 
     private List<T> take() {
         List<T> taken = new ArrayList<>();
-        for (Map.Entry<Long, Held<T>> first = held.firstEntry();
-                first != null && first.getKey() == next;
-                first = held.firstEntry()) {
-            held.pollFirstEntry();
+        for (; held.containsKey(next); next++) {
             delivered[slot(next)] = next;
-            next++;
-            taken.add(first.getValue().message());
+            taken.add(held.remove(next).message());
         }
         return taken;
     }

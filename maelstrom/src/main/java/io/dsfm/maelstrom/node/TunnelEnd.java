@@ -1,10 +1,11 @@
 package io.dsfm.maelstrom.node;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.SimpleChannelInboundHandler;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Failure: the channel is closed if a chunk is still unacknowledged after its last retransmission.
  */
-final class TunnelEnd extends ChannelInboundHandlerAdapter {
+final class TunnelEnd extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** The timeout of each attempt to send a chunk. */
     private static final List<Duration> TIMEOUTS =
@@ -71,15 +72,8 @@ final class TunnelEnd extends ChannelInboundHandlerAdapter {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-        ByteBuf bytes = (ByteBuf) message;
-        try {
-            byte[] copy = new byte[bytes.readableBytes()];
-            bytes.readBytes(copy);
-            read.write(copy, 0, copy.length);
-        } finally {
-            bytes.release();
-        }
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+        read.writeBytes(ByteBufUtil.getBytes(bytes));
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -52,14 +53,8 @@ final class Tunnels implements AutoCloseable {
     private final List<Channel> listening = new ArrayList<>();
     private final Map<Long, TunnelEnd> entrances = new HashMap<>();
     private final Map<ExitKey, TunnelEnd> exits = new LinkedHashMap<>();
-    private final Map<ExitKey, Boolean> closed = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
+    private final Set<ExitKey> closed = new LinkedHashSet<>();
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ExitKey, Boolean> eldest) {
-            return size() > MAX_CLOSED;
-        }
-    };
     /** The peers to which the link is closed. */
     private final Set<String> unreachable = new HashSet<>();
 
@@ -146,12 +141,15 @@ final class Tunnels implements AutoCloseable {
     private @Nullable TunnelEnd exit(String from, Chunk chunk) {
         ExitKey key = new ExitKey(from, chunk.stream());
         TunnelEnd known = exits.get(key);
-        if (known != null || closed.containsKey(key)) {
+        if (known != null || closed.contains(key)) {
             return known;
         }
         TunnelEnd end = new TunnelEnd(this, from, chunk.stream(), false, () -> {
             exits.remove(key);
-            closed.put(key, true);
+            closed.add(key);
+            if (closed.size() > MAX_CLOSED) {
+                closed.remove(closed.iterator().next());
+            }
         });
         exits.put(key, end);
         if (exits.size() > MAX_EXITS) {

@@ -9,9 +9,11 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Maelstrom message: one line of JSON with {@code src}, {@code dest} and {@code body}.
@@ -32,6 +34,14 @@ public record Message(String source, String destination, ObjectNode body) {
     /** Creates a body of the given type. */
     public static ObjectNode newBody(String type) {
         return JSON.createObjectNode().put("type", type);
+    }
+
+    public static ObjectNode error(ErrorCode code, @Nullable String text) {
+        return newBody("error").put("code", code.code()).put("text", text);
+    }
+
+    public static List<String> texts(JsonNode array) {
+        return array.valueStream().map(JsonNode::asText).toList();
     }
 
     /** Parses a node's output as strictly as Maelstrom, which stops reading from a node after one bad line. */

@@ -32,7 +32,7 @@ record FaultWindow(String kind, String detail, long fromNanos, long toNanos) {
         long last = 0;
         for (HistoryEvent event : history) {
             last = Math.max(last, event.timeNanos());
-            if (event.process() != HistoryEvent.NEMESIS) {
+            if (event.process() != HistoryEvent.NEMESIS || REMARKS.contains(event.function())) {
                 continue;
             }
             String function = event.function().equals("power-cut") ? "kill" : event.function();
@@ -40,16 +40,9 @@ record FaultWindow(String kind, String detail, long fromNanos, long toNanos) {
                     function.equals("clock-jump") && event.value().asText().matches(".* 0 ms");
             String stopped = function.startsWith(STOP) ? START + function.substring(STOP.length()) : ENDS.get(function);
             String began = isClockReset ? function : stopped;
-            if (began != null) {
-                HistoryEvent beginning = open.remove(began);
-                if (beginning != null) {
-                    windows.add(window(beginning, event.timeNanos()));
-                }
-            } else if (!REMARKS.contains(function)) {
-                HistoryEvent before = open.put(function, event);
-                if (before != null) {
-                    windows.add(window(before, event.timeNanos()));
-                }
+            HistoryEvent beginning = began != null ? open.remove(began) : open.put(function, event);
+            if (beginning != null) {
+                windows.add(window(beginning, event.timeNanos()));
             }
         }
         for (HistoryEvent beginning : open.values()) {

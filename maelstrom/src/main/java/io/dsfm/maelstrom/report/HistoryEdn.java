@@ -1,6 +1,7 @@
 package io.dsfm.maelstrom.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.dsfm.maelstrom.check.HistoryEvent;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -9,6 +10,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Writes a history in Jepsen's EDN format, which Knossos and Elle read. Each event is one line: {@code {:index 0, :time
@@ -22,85 +26,39 @@ final class HistoryEdn {
 
     static void write(Path file, List<HistoryEvent> history) throws IOException {
         try (BufferedWriter out = Files.newBufferedWriter(file)) {
-            StringBuilder line = new StringBuilder();
             for (HistoryEvent event : history) {
-                line.setLength(0);
-                append(line, event);
-                out.append(line).append('\n');
+                out.append(line(event)).append('\n');
             }
         }
     }
 
-    static void append(StringBuilder line, HistoryEvent event) {
-        boolean isFault = event.process() == HistoryEvent.NEMESIS;
-        line.append("{:index ").append(event.index());
-        line.append(", :time ").append(event.timeNanos());
-        line.append(", :type :").append(event.type().name().toLowerCase(Locale.ROOT));
-        line.append(", :process ").append(isFault ? ":nemesis" : Integer.toString(event.process()));
-        line.append(", :f :").append(event.function().replace('_', '-'));
-        line.append(", :value ");
-        append(line, event.value(), false);
+    private static String line(HistoryEvent event) {
+        StringJoiner line = new StringJoiner(", ", "{", "}")
+                .add(":index " + event.index())
+                .add(":time " + event.timeNanos())
+                .add(":type :" + event.type().name().toLowerCase(Locale.ROOT))
+                .add(":process " + (event.process() == HistoryEvent.NEMESIS ? ":nemesis" : event.process()))
+                .add(":f :" + event.function().replace('_', '-'))
+                .add(":value " + edn(event.value(), false));
         if (event.error() != null) {
-            if (event.error().equals("final")) {
-                line.append(", :final? true");
-            } else {
-                line.append(", :error ");
-                appendText(line, event.error());
-            }
+            line.add(event.error().equals("final") ? ":final? true" : ":error " + TextNode.valueOf(event.error()));
         }
-        line.append('}');
+        return line.toString();
     }
 
     /** A string at the head of a list that names a transaction's micro-operation is written as a keyword. */
-    private static void append(StringBuilder line, JsonNode value, boolean isHead) {
+    private static String edn(JsonNode value, boolean isHead) {
         if (value.isArray()) {
-            line.append('[');
-            for (int i = 0; i < value.size(); i++) {
-                line.append(i == 0 ? "" : " ");
-                append(line, value.get(i), i == 0);
-            }
-            line.append(']');
+            return IntStream.range(0, value.size())
+                    .mapToObj(i -> edn(value.get(i), i == 0))
+                    .collect(Collectors.joining(" ", "[", "]"));
         } else if (value.isObject()) {
-            line.append('{');
-            String[] separator = {""};
-            value.properties().forEach(entry -> {
-                line.append(separator[0]);
-                appendText(line, entry.getKey());
-                line.append(' ');
-                append(line, entry.getValue(), false);
-                separator[0] = ", ";
-            });
-            line.append('}');
-        } else if (value.isTextual()) {
-            if (isHead && MICRO_OPERATIONS.contains(value.textValue())) {
-                line.append(':').append(value.textValue());
-            } else {
-                appendText(line, value.textValue());
-            }
-        } else {
-            line.append(value.isNull() ? "nil" : value.toString()); // numbers and booleans are the same in JSON and EDN
+            return value.propertyStream()
+                    .map(entry -> TextNode.valueOf(entry.getKey()) + " " + edn(entry.getValue(), false))
+                    .collect(Collectors.joining(", ", "{", "}"));
+        } else if (isHead && MICRO_OPERATIONS.contains(value.asText())) {
+            return ":" + value.textValue();
         }
-    }
-
-    private static void appendText(StringBuilder line, String text) {
-        line.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> line.append("\\\"");
-                case '\\' -> line.append("\\\\");
-                case '\n' -> line.append("\\n");
-                case '\r' -> line.append("\\r");
-                case '\t' -> line.append("\\t");
-                default -> {
-                    if (c < ' ') {
-                        line.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
-                    } else {
-                        line.append(c);
-                    }
-                }
-            }
-        }
-        line.append('"');
+        return value.isNull() ? "nil" : value.toString(); // Clojure reads JSON's strings, numbers and booleans
     }
 }

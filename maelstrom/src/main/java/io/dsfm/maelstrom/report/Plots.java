@@ -1,6 +1,7 @@
 package io.dsfm.maelstrom.report;
 
 import io.dsfm.maelstrom.check.HistoryEvent;
+import io.dsfm.maelstrom.check.Operation;
 import io.dsfm.ratis.harness.report.Axis;
 import io.dsfm.ratis.harness.report.Plot;
 import io.dsfm.ratis.harness.report.Series;
@@ -26,12 +27,12 @@ final class Plots {
     static Plot latency(List<HistoryEvent> history) {
         Map<HistoryEvent.Type, Series> dots = seriesByType(Shape.DOTS);
         Map<Long, List<Double>> okBySecond = new TreeMap<>();
-        for (Span span : Span.of(history)) {
-            if (span.ended() != null) {
-                double seconds = span.invoked().timeNanos() / 1e9;
-                double millis = Math.max(MIN_MILLIS, span.latencyMillis());
-                Objects.requireNonNull(dots.get(span.type())).add(seconds, millis);
-                if (span.type() == HistoryEvent.Type.OK) {
+        for (Operation operation : Operation.of(history)) {
+            if (operation.ended() != null) {
+                double seconds = operation.invoked().timeNanos() / 1e9;
+                double millis = Math.max(MIN_MILLIS, operation.latencyMillis());
+                Objects.requireNonNull(dots.get(operation.type())).add(seconds, millis);
+                if (operation.type() == HistoryEvent.Type.OK) {
                     okBySecond
                             .computeIfAbsent((long) seconds, second -> new ArrayList<>())
                             .add(millis);
@@ -52,8 +53,8 @@ final class Plots {
 
     /** The operations that completed in each second, stacked by how they completed. */
     static Plot availability(List<HistoryEvent> history) {
-        List<HistoryEvent> ends = Span.of(history).stream()
-                .map(Span::ended)
+        List<HistoryEvent> ends = Operation.of(history).stream()
+                .map(Operation::ended)
                 .filter(Objects::nonNull)
                 .toList();
         Map<HistoryEvent.Type, Series> bars = seriesByType(Shape.BARS);

@@ -84,18 +84,15 @@ public record RunReport(
         }
     }
 
-    /**
-     * Writes a page that links to the reports of several runs.
-     *
-     * @param runs each run's title and verdict, by the path of its directory relative to the page
-     * @param unexpected the paths of the runs whose verdict was not the expected one
-     */
-    public static void writeIndex(Path file, Map<String, List<String>> runs, List<String> unexpected)
-            throws IOException {
+    /** A run in the index. The path of its directory is relative to the page. */
+    public record Entry(String path, String title, String verdict, boolean isExpected) {}
+
+    public static void writeIndex(Path file, List<Entry> runs) throws IOException {
         Table table = new Table("run", "verdict");
-        runs.forEach((path, run) -> table.row(
-                Text.link(run.get(0), path + "/report.html"), Text.verdict(!unexpected.contains(path), run.get(1))));
-        String title = Numbers.count(runs.size(), "run") + ", " + unexpected.size() + " not as expected";
+        runs.forEach(run -> table.row(
+                Text.link(run.title(), run.path() + "/report.html"), Text.verdict(run.isExpected(), run.verdict())));
+        long unexpected = runs.stream().filter(run -> !run.isExpected()).count();
+        String title = Numbers.count(runs.size(), "run") + ", " + unexpected + " not as expected";
         Files.writeString(file, new Report(title, "").section("", "", table).html());
     }
 }

@@ -1,6 +1,7 @@
 package io.dsfm.maelstrom.report;
 
 import io.dsfm.maelstrom.check.HistoryEvent;
+import io.dsfm.maelstrom.check.Operation;
 import io.dsfm.ratis.harness.report.Block;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.harness.report.Report;
@@ -47,13 +48,11 @@ final class Timeline {
                 .flatMap(finding -> MENTION.matcher(finding).results())
                 .map(match -> Long.parseLong(match.group(1)))
                 .collect(Collectors.toCollection(TreeSet::new));
-        List<Span> spans = Span.of(history).stream()
-                .sorted(Comparator.comparingLong(span -> span.invoked().index()))
-                .toList();
-        int first = firstShown(spans, mentioned);
-        List<Span> shown = spans.subList(first, Math.min(spans.size(), first + MAX_OPERATIONS));
-        String subtitle = shown.size() + " of " + spans.size() + " operations"
-                + (shown.size() < spans.size()
+        List<Operation> operations = Operation.of(history);
+        int first = firstShown(operations, mentioned);
+        List<Operation> shown = operations.subList(first, Math.min(operations.size(), first + MAX_OPERATIONS));
+        String subtitle = shown.size() + " of " + operations.size() + " operations"
+                + (shown.size() < operations.size()
                         ? ", starting at number " + (first + 1) + "; history.edn has all of them"
                         : "")
                 + ". Time runs downwards, one row per event. Hover over a box for details.";
@@ -67,17 +66,19 @@ final class Timeline {
     }
 
     /** If not all operations fit, starts shortly before the first one that a finding mentions. */
-    private static int firstShown(List<Span> spans, Set<Long> mentioned) {
+    private static int firstShown(List<Operation> operations, Set<Long> mentioned) {
         long index = mentioned.stream().findFirst().orElse(0L);
-        int earlier = (int)
-                spans.stream().filter(span -> span.invoked().index() < index).count();
-        return Math.max(0, Math.min(earlier - MAX_OPERATIONS / 3, spans.size() - MAX_OPERATIONS));
+        int earlier = (int) operations.stream()
+                .filter(operation -> operation.start() < index)
+                .count();
+        return Math.max(0, Math.min(earlier - MAX_OPERATIONS / 3, operations.size() - MAX_OPERATIONS));
     }
 
-    private static String draw(List<HistoryEvent> history, List<Span> shown, Set<Long> mentioned, int clients) {
+    private static String draw(List<HistoryEvent> history, List<Operation> shown, Set<Long> mentioned, int clients) {
         // Row 0 has the column headings. Each invocation and completion takes one further row.
         List<HistoryEvent> events = shown.stream()
-                .flatMap(span -> Stream.concat(Stream.of(span.invoked()), Stream.ofNullable(span.ended())))
+                .flatMap(operation ->
+                        Stream.concat(Stream.of(operation.invoked()), Stream.ofNullable(operation.ended())))
                 .sorted(Comparator.comparingLong(HistoryEvent::index))
                 .toList();
         List<Long> indexes = events.stream().map(HistoryEvent::index).toList();
@@ -85,57 +86,45 @@ final class Timeline {
         StringBuilder html = new StringBuilder(STYLE + "<div id=\"plot\" style=\"height:"
                 + (events.size() + 2) * ROW_HEIGHT + "px;width:" + width + "px\">\n");
         for (int client = 0; client < clients; client++) {
-            html.append(box(
-                    "class=\"strong\"",
-                    FAULTS_WIDTH + client * COLUMN_WIDTH,
-                    COLUMN_WIDTH,
-                    0,
-                    1,
-                    "",
-                    "client " + client));
+            int left = FAULTS_WIDTH + client * COLUMN_WIDTH;
+            html.append(box("class=\"strong\"", left, COLUMN_WIDTH, 0, 1, "", "client " + client));
         }
         for (FaultWindow fault : FaultWindow.of(history)) {
-            int top = 1
-                    + (int) events.stream()
-                            .filter(event -> event.timeNanos() < fault.fromNanos())
-                            .count();
-            int bottom = 1
-                    + (int) events.stream()
-                            .filter(event -> event.timeNanos() < fault.toNanos())
-                            .count();
+            int top = rowAt(events, fault.fromNanos());
+            int bottom = rowAt(events, fault.toNanos());
             if (bottom > top) {
                 html.append(box(
                         "class=\"fault\"", 0, width, top, bottom, fault.kind() + ": " + fault.detail(), fault.kind()));
             }
         }
-        for (Span span : shown) {
-            HistoryEvent invoked = span.invoked();
-            HistoryEvent ended = span.ended();
-            String attributes = "class=\"op " + span.type().name().toLowerCase(Locale.ROOT)
+        for (Operation operation : shown) {
+            HistoryEvent invoked = operation.invoked();
+            HistoryEvent ended = operation.ended();
+            String attributes = "class=\"op " + operation.type().name().toLowerCase(Locale.ROOT)
                     + (mentioned.contains(invoked.index()) ? " named" : "") + "\" id=\"op" + invoked.index() + "\"";
             int left = FAULTS_WIDTH + Math.floorMod(invoked.process(), clients) * COLUMN_WIDTH;
             int top = 1 + Collections.binarySearch(indexes, invoked.index());
             int bottom = 1 + (ended == null ? events.size() : Collections.binarySearch(indexes, ended.index()));
-            HistoryEvent labelled = ended != null && ended.type() == HistoryEvent.Type.OK ? ended : invoked;
-            html.append(box(
-                    attributes,
-                    left,
-                    COLUMN_WIDTH - 8,
-                    top,
-                    bottom,
-                    details(span),
-                    invoked.function() + " " + labelled.value()));
+            String label = invoked.function() + " " + operation.value();
+            html.append(box(attributes, left, COLUMN_WIDTH - 8, top, bottom, details(operation), label));
         }
         return html.append("</div>\n").toString();
     }
 
-    private static String details(Span span) {
-        HistoryEvent invoked = span.invoked();
-        HistoryEvent ended = span.ended();
+    private static int rowAt(List<HistoryEvent> events, long nanos) {
+        long earlier =
+                events.stream().filter(event -> event.timeNanos() < nanos).count();
+        return 1 + (int) earlier;
+    }
+
+    private static String details(Operation operation) {
+        HistoryEvent invoked = operation.invoked();
+        HistoryEvent ended = operation.ended();
         String completion = ended == null
                 ? "never completed"
-                : span.type().name().toLowerCase(Locale.ROOT) + " after " + Numbers.fixed(span.latencyMillis(), 3)
-                        + " ms: " + ended.value() + (ended.error() == null ? "" : " " + ended.error());
+                : operation.type().name().toLowerCase(Locale.ROOT) + " after "
+                        + Numbers.fixed(operation.latencyMillis(), 3) + " ms: " + ended.value()
+                        + (ended.error() == null ? "" : " " + ended.error());
         return "process " + invoked.process() + " at " + Numbers.fixed(invoked.timeNanos() / 1e9, 3) + " s\n"
                 + invoked.function() + " " + invoked.value() + "\n" + completion;
     }

@@ -1,7 +1,6 @@
 package io.dsfm.maelstrom.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.dsfm.maelstrom.protocol.Message;
@@ -10,6 +9,8 @@ import io.dsfm.maelstrom.workload.store.Result;
 import io.dsfm.maelstrom.workload.store.Step;
 import io.dsfm.maelstrom.workload.store.StepCodec;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,33 +42,28 @@ final class Kafka extends Workload {
     }
 
     private static Request poll(ObjectNode body) throws RequestException {
-        List<String> keys = new ArrayList<>();
-        List<Long> offsets = new ArrayList<>();
+        Map<String, Long> starts = new LinkedHashMap<>();
         List<Step> steps = new ArrayList<>();
         for (Map.Entry<String, JsonNode> entry : offsets(body)) {
             long from = Json.notNegative(entry.getValue(), "offset");
-            keys.add(entry.getKey());
-            offsets.add(from);
+            starts.put(entry.getKey(), from);
             steps.add(new Step.Items(log(entry.getKey()), from, MAX_POLLED));
         }
-        if (steps.isEmpty()) {
-            return new Request.Local(Message.newBody("poll_ok").set("msgs", Json.object()));
-        }
-        return new Request.Read(steps, results -> polled(keys, offsets, results));
+        return read(steps, results -> polled(starts, results.iterator()));
     }
 
-    private static ObjectNode polled(List<String> keys, List<Long> offsets, List<Result> results) {
+    private static Request read(List<Step> steps, Request.Answer answer) throws RequestException {
+        return steps.isEmpty() ? new Request.Local(answer.reply(List.of())) : new Request.Read(steps, answer);
+    }
+
+    private static ObjectNode polled(Map<String, Long> starts, Iterator<Result> results) {
         ObjectNode messages = Json.object();
-        for (int i = 0; i < keys.size(); i++) {
-            ArrayNode pairs = Json.array();
-            long offset = offsets.get(i);
-            for (JsonNode message : Json.values(results.get(i))) {
-                pairs.add(Json.array().add(offset++).add(message));
+        starts.forEach((key, from) -> {
+            long offset = from;
+            for (JsonNode message : Json.values(results.next())) { // Maelstrom rejects keys without messages
+                messages.withArrayProperty(key).addArray().add(offset++).add(message);
             }
-            if (!pairs.isEmpty()) { // Maelstrom rejects keys without messages
-                messages.set(keys.get(i), pairs);
-            }
-        }
+        });
         return Message.newBody("poll_ok").set("msgs", messages);
     }
 
@@ -92,9 +88,7 @@ final class Kafka extends Workload {
             keys.add(name(key));
             steps.add(new Step.Total(committed(name(key))));
         }
-        return steps.isEmpty()
-                ? new Request.Local(Message.newBody("list_committed_offsets_ok").set("offsets", Json.object()))
-                : new Request.Read(steps, results -> listed(keys, results));
+        return read(steps, results -> listed(keys, results));
     }
 
     private static ObjectNode listed(List<String> keys, List<Result> results) {

@@ -195,18 +195,11 @@ final class BuiltinRunIT {
     void matrixMakesAsManyRunsAsItMustAndATable() throws Exception {
         Path binary = FakeBinary.write(directory, Wrong.NOTHING);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Matrix.MatrixOptions options = new Matrix.MatrixOptions(
-                Duration.ofMillis(1),
-                3,
-                Duration.ofSeconds(1),
-                200,
-                Duration.ofMillis(400),
-                5,
-                binary,
-                directory.resolve("store"));
+        Series series =
+                new Series(Duration.ofSeconds(1), 200, Duration.ofMillis(400), 5, binary, directory.resolve("store"));
         List<RunResult> results = new Matrix(
-                        options, workload -> new Listener(), new PrintStream(out, true, StandardCharsets.UTF_8))
-                .run();
+                        series, workload -> new Listener(), new PrintStream(out, true, StandardCharsets.UTF_8))
+                .run(Duration.ofMillis(1), 3);
         assertThat(results).hasSize(3);
         String text = out.toString(StandardCharsets.UTF_8);
         assertThat(text).contains("refuted, as documented").contains("faults:");

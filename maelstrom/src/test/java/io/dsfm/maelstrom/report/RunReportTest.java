@@ -124,8 +124,9 @@ final class RunReportTest {
         Path index = folder.resolve("index.html");
         RunReport.writeIndex(
                 index,
-                Map.of("lin-kv/seed-1", List.of("lin-kv", "valid"), "kafka/seed-2", List.of("kafka", "REFUTED")),
-                List.of("kafka/seed-2"));
+                List.of(
+                        new RunReport.Entry("lin-kv/seed-1", "lin-kv", "valid", true),
+                        new RunReport.Entry("kafka/seed-2", "kafka", "REFUTED", false)));
 
         assertThat(index)
                 .content()

@@ -2,13 +2,11 @@ package io.dsfm.maelstrom.harness.agent;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the harness inject a disk fault into a node through a small memory-mapped file. The file holds a control word
@@ -27,8 +25,8 @@ public final class DiskControl {
 
     private static final AtomicLong FAILURES = new AtomicLong();
 
-    /** The mapped control file, or null if this process has no agent. */
-    private static volatile @Nullable MappedByteBuffer mapped;
+    /** The mapped control file. Without an agent, it never shows a fault. */
+    private static volatile ByteBuffer control = ByteBuffer.allocate(BYTES);
 
     private DiskControl() {}
 
@@ -67,40 +65,30 @@ public final class DiskControl {
 
     /** Activates a fault in the process that has mapped the file. */
     public static void set(Path file, Fault fault, int millis) throws IOException {
-        try (FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            MappedByteBuffer shared = channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES);
-            shared.putLong(FAILURES_AT, 0);
-            shared.putLong(0, (long) fault.code << Integer.SIZE | millis);
-        }
+        map(file).putLong(FAILURES_AT, 0).putLong(0, (long) fault.code << Integer.SIZE | millis);
     }
 
     /** The number of operations that have failed since the fault was set. */
     public static long failures(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            return channel.map(FileChannel.MapMode.READ_ONLY, 0, BYTES).getLong(FAILURES_AT);
-        }
+        return map(file).getLong(FAILURES_AT);
     }
 
     static void open(Path file) throws IOException {
+        control = map(file);
+    }
+
+    private static ByteBuffer map(Path file) throws IOException {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            mapped = channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES);
+            return channel.map(FileChannel.MapMode.READ_WRITE, 0, BYTES);
         }
     }
 
     /** Applies the active fault. Call before each fsync. */
     static void beforeForce() throws IOException {
-        MappedByteBuffer control = mapped;
-        long set = control == null ? 0 : control.getLong(0);
-        if (control == null || set == 0) {
-            return;
-        }
+        long set = control.getLong(0);
         switch (Fault.of(set)) {
-            case ERROR -> {
-                countFailure(control);
-                throw new IOException("Input/output error");
-            }
+            case ERROR -> throw failure("Input/output error");
             case SLOW -> {
                 try {
                     TimeUnit.MILLISECONDS.sleep(set & 0xffff_ffffL);
@@ -114,24 +102,16 @@ public final class DiskControl {
 
     /** Returns how many bytes of a write at {@code position} fit on the disk. */
     static int room(FileChannel file, long position, ByteBuffer bytes) throws IOException {
-        MappedByteBuffer control = mapped;
-        if (control == null || Fault.of(control.getLong(0)) != Fault.FULL) {
+        if (Fault.of(control.getLong(0)) != Fault.FULL) {
             return bytes.remaining();
         }
         long blocks = (file.size() + BLOCK_BYTES - 1) / BLOCK_BYTES;
         return (int) Math.min(bytes.remaining(), Math.max(0, blocks * BLOCK_BYTES - position));
     }
 
-    /** Counts a failed write and returns the exception to throw. */
-    static IOException noSpace() {
-        MappedByteBuffer control = mapped;
-        if (control != null) {
-            countFailure(control);
-        }
-        return new IOException("No space left on device");
-    }
-
-    private static void countFailure(MappedByteBuffer control) {
+    /** Counts a failed operation, and returns the exception to throw. */
+    static IOException failure(String message) {
         control.putLong(FAILURES_AT, FAILURES.incrementAndGet());
+        return new IOException(message);
     }
 }

@@ -78,7 +78,7 @@ public final class SyncJournal {
         } finally {
             bytes.limit(limit);
         }
-        throw DiskControl.noSpace();
+        throw DiskControl.failure("No space left on device");
     }
 
     /** Replaces {@link Channels#newOutputStream(WritableByteChannel)}. */

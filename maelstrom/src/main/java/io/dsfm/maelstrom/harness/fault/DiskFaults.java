@@ -32,17 +32,11 @@ record DiskFaults(NodeCluster cluster, Targets targets, FaultListener listener) 
         };
     }
 
-    /** A node exits when a write fails. Healing frees the space and restarts it, as an operator would. */
-    Healer fill(String node) throws IOException {
-        return failWrites(node, DiskControl.Fault.FULL, "disk-full");
-    }
-
-    /** After a failed fsync, any part of the unsynced data may be lost. */
-    Healer fail(String node) throws IOException {
-        return failWrites(node, DiskControl.Fault.ERROR, "disk-error");
-    }
-
-    private Healer failWrites(String node, DiskControl.Fault fault, String name) throws IOException {
+    /**
+     * A node exits when a write fails. Healing repairs the disk and restarts the node, as an operator would. After a failed
+     * fsync, any part of the unsynced data may be lost.
+     */
+    Healer failWrites(String node, DiskControl.Fault fault, String name) throws IOException {
         cluster.allowExit(node);
         cluster.disk(node).set(fault, 0);
         listener.onFault("start-" + name, node);
@@ -54,8 +48,7 @@ record DiskFaults(NodeCluster cluster, Targets targets, FaultListener listener) 
                 listener.onFault("dropped", node + ": " + cluster.disk(node).tear(targets.random()));
             }
             cluster.disk(node).set(DiskControl.Fault.NONE, 0);
-            restart(node);
-            listener.onFault("stop-" + name, node);
+            restart(node, name);
         };
     }
 
@@ -66,20 +59,14 @@ record DiskFaults(NodeCluster cluster, Targets targets, FaultListener listener) 
         cluster.kill(List.of(node));
         listener.onFault("dropped", node + ": " + cluster.disk(node).tear(targets.random()));
         cluster.disk(node).set(DiskControl.Fault.NONE, 0);
-        return () -> {
-            restart(node);
-            listener.onFault("stop-torn-write", node);
-        };
+        return () -> restart(node, "torn-write");
     }
 
     Healer replace(String node) throws IOException, InterruptedException {
         listener.onFault("start-disk-lost", node);
         cluster.kill(List.of(node));
         cluster.disk(node).replace();
-        return () -> {
-            restart(node);
-            listener.onFault("stop-disk-lost", node);
-        };
+        return () -> restart(node, "disk-lost");
     }
 
     Healer flipBit(String node) throws IOException, InterruptedException {
@@ -87,14 +74,11 @@ record DiskFaults(NodeCluster cluster, Targets targets, FaultListener listener) 
         cluster.kill(List.of(node));
         String flipped = cluster.disk(node).flipBit(targets.random());
         listener.onFault("flipped", node + ": " + flipped);
-        return () -> {
-            restart(node);
-            listener.onFault("stop-bit-flip", node);
-        };
+        return () -> restart(node, "bit-flip");
     }
 
     /** Restarts the node. If it rejects its data as damaged, replaces the disk, as an operator would. */
-    private void restart(String node) throws IOException, InterruptedException {
+    private void restart(String node, String fault) throws IOException, InterruptedException {
         String refusal = cluster.recoverUnlessRefused(node, RECOVERY_TIMEOUT);
         if (refusal != null) {
             listener.onFault("refused", node + ": " + refusal);
@@ -104,5 +88,6 @@ record DiskFaults(NodeCluster cluster, Targets targets, FaultListener listener) 
                 throw new IOException("node did not start on an empty disk: node=" + node + ", answer=" + refusal);
             }
         }
+        listener.onFault("stop-" + fault, node);
     }
 }

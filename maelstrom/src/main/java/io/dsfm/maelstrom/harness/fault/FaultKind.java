@@ -77,11 +77,6 @@ public enum FaultKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** All command line names, separated by commas. */
-    public static String labels() {
-        return Arrays.stream(values()).map(FaultKind::label).collect(Collectors.joining(", "));
-    }
-
     /**
      * Parses a list such as {@code kill,partition}, or {@code none}.
      *
@@ -100,6 +95,7 @@ public enum FaultKind {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("unknown fault: name=" + name + ", accepted: none, " + labels());
+        String labels = Arrays.stream(values()).map(FaultKind::label).collect(Collectors.joining(", "));
+        throw new IllegalArgumentException("unknown fault: name=" + name + ", accepted: none, " + labels);
     }
 }

@@ -1,5 +1,6 @@
 package io.dsfm.maelstrom.harness.fault;
 
+import io.dsfm.maelstrom.harness.agent.DiskControl;
 import io.dsfm.maelstrom.harness.net.Network;
 import io.dsfm.maelstrom.harness.process.NodeAdmin;
 import io.dsfm.maelstrom.harness.process.NodeCluster;
@@ -82,7 +83,10 @@ public final class Nemesis {
     /** Injects faults until {@link #stop} is called. All faults are healed when this method returns. */
     public void run() throws IOException, InterruptedException {
         ShuffledCycle<FaultKind> order = new ShuffledCycle<>(kinds, random); // so that even a short run sees every kind
-        while (!kinds.isEmpty() && !awaitStop()) {
+        if (kinds.isEmpty()) {
+            stopped.await();
+        }
+        while (!awaitStop()) {
             FaultKind kind = order.draw();
             boolean hasShrunk = roster.voters().size() < targets.nodes().size();
             if (kind.group() == FaultKind.Group.DISKS && hasShrunk && roster.tolerance() == 0) {
@@ -167,9 +171,9 @@ public final class Nemesis {
             case POWER_ALL -> processes.cutPower(roster.members());
             case PAUSE -> processes.pause(targets.minority());
             case CLOCK -> processes.jumpClock(targets.one());
-            case DISK_FULL -> disks.fill(targets.one());
+            case DISK_FULL -> disks.failWrites(targets.one(), DiskControl.Fault.FULL, kind.label());
             case DISK_SLOW -> disks.slow(targets.one());
-            case DISK_ERROR -> disks.fail(targets.one());
+            case DISK_ERROR -> disks.failWrites(targets.one(), DiskControl.Fault.ERROR, kind.label());
             case DISK_LOST -> disks.replace(targets.one());
             case TORN_WRITE -> disks.tear(targets.one());
             case BIT_FLIP -> disks.flipBit(targets.one());

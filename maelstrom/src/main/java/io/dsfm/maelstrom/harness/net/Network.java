@@ -129,17 +129,15 @@ public final class Network implements AutoCloseable {
 
     /** Sends a line that a node wrote, or fails the run if it is malformed. */
     public void sendLine(String node, String line) {
-        Message message;
         try {
-            message = Message.parse(line);
+            Message message = Message.parse(line);
+            if (message.source().equals(node)) {
+                send(message);
+            } else {
+                fail(node + ": malformed message: problem=src is not the sender, line=" + line);
+            }
         } catch (MalformedMessageException e) {
             fail(node + ": " + e.getMessage());
-            return;
-        }
-        if (!message.source().equals(node)) {
-            fail(node + ": malformed message: problem=src is not the sender, line=" + line);
-        } else {
-            send(message);
         }
     }
 
@@ -207,27 +205,23 @@ public final class Network implements AutoCloseable {
         String destination = message.destination();
         boolean isFromClient = !nodes.contains(message.source());
         Consumer<Message> endpoint = endpoints.get(destination);
-        if (isFromClient
-                && !serving.contains(destination)
-                && !message.body().path("type").asText().equals("init")) {
-            endpoint = null;
-        }
-        if (endpoint == null) {
-            undeliverable++;
-            if (isFromClient) {
-                refuse(message);
-            }
-        } else {
+        if (endpoint != null
+                && (!isFromClient
+                        || serving.contains(destination)
+                        || message.type().equals("init"))) {
             delivered++;
+            return endpoint;
         }
-        return endpoint;
+        undeliverable++;
+        if (isFromClient) {
+            refuse(message);
+        }
+        return null;
     }
 
     /** Answers a client on behalf of a node that is down. */
     private void refuse(Message request) {
-        ObjectNode body = Message.newBody("error")
-                .put("code", ErrorCode.NODE_NOT_FOUND.code())
-                .put("text", "node is down");
+        ObjectNode body = Message.error(ErrorCode.NODE_NOT_FOUND, "node is down");
         body.set("in_reply_to", request.body().path("msg_id"));
         String node = request.destination();
         String client = request.source();

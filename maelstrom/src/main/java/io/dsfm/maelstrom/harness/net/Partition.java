@@ -54,10 +54,7 @@ public record Partition(String description, Set<Link> cut) {
             case HALVES -> severed("halves", order.subList(0, minority), order.subList(minority, size));
             case ISOLATED -> severed("isolated", order.subList(0, 1), order.subList(1, size));
             case BRIDGE ->
-                severed(
-                        "bridge " + order.get(0),
-                        order.subList(1, 1 + (size - 1) / 2),
-                        order.subList(1 + (size - 1) / 2, size));
+                severed("bridge " + order.get(0), order.subList(1, 1 + minority), order.subList(1 + minority, size));
             case ONE_WAY -> {
                 List<String> muted = order.subList(0, Math.max(1, minority));
                 List<String> others = order.subList(muted.size(), size);
@@ -102,28 +99,16 @@ public record Partition(String description, Set<Link> cut) {
     /** Arranges the nodes in a ring, and connects each to just enough neighbours to form a majority. */
     private static Partition majorityRing(List<String> ring) {
         int size = ring.size();
-        int majority = size / 2 + 1;
-        Set<Link> kept = new LinkedHashSet<>();
-        for (int at = 0; at < size; at++) {
-            // Connect neighbours on both sides, so that links are symmetric. If the majority is an even number, each
-            // node then reaches one node more than it needs.
-            int reach = majority / 2;
-            for (int step = 1; step <= reach; step++) {
-                String next = ring.get((at + step) % size);
-                kept.add(new Link(ring.get(at), next));
-                kept.add(new Link(next, ring.get(at)));
-            }
-        }
-        if (size == 3) {
-            // A ring of three is fully connected, so remove one link.
-            kept.remove(new Link(ring.get(0), ring.get(2)));
-            kept.remove(new Link(ring.get(2), ring.get(0)));
-        }
+        // Links are symmetric, so if the majority is an even number, each node reaches one node more than it needs.
+        int reach = (size / 2 + 1) / 2;
         Set<Link> cut = new LinkedHashSet<>();
-        for (String source : ring) {
-            for (String destination : ring) {
-                if (!source.equals(destination) && !kept.contains(new Link(source, destination))) {
-                    cut.add(new Link(source, destination));
+        for (int from = 0; from < size; from++) {
+            for (int to = 0; to < size; to++) {
+                int apart = Math.abs(from - to);
+                // A ring of three would be fully connected, so it is left open.
+                int distance = size == 3 ? apart : Math.min(apart, size - apart);
+                if (distance > reach) {
+                    cut.add(new Link(ring.get(from), ring.get(to)));
                 }
             }
         }

@@ -7,10 +7,9 @@ import io.dsfm.maelstrom.protocol.Message;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,7 @@ public final class RpcClient implements AutoCloseable {
     private final AtomicInteger messageIds = new AtomicInteger();
     private volatile @Nullable Pending pending;
 
-    private record Pending(int messageId, CompletableFuture<ObjectNode> reply) {}
+    private record Pending(int messageId, BlockingQueue<ObjectNode> reply) {}
 
     /** Attaches to the network under a new client id. */
     public RpcClient(Network network) {
@@ -41,7 +40,7 @@ public final class RpcClient implements AutoCloseable {
     private void onMessage(Message message) {
         Pending waiting = pending;
         if (waiting != null && message.body().path("in_reply_to").asInt(-1) == waiting.messageId()) {
-            waiting.reply().complete(message.body());
+            waiting.reply().offer(message.body());
         }
     }
 
@@ -56,41 +55,23 @@ public final class RpcClient implements AutoCloseable {
      * @param body the request, without {@code msg_id}
      * @param replyKeys the exact fields that the reply must have, besides its type and ids
      * @return the body of the {@code _ok} reply; a malformed reply fails the run, as it would under Maelstrom
-     * @throws RpcException on an error reply or a timeout
+     * @throws RpcException on an error reply or a timeout, and as soon as the run has failed
      */
     public ObjectNode ask(String destination, ObjectNode body, Set<String> replyKeys, Duration timeout)
             throws RpcException, InterruptedException {
         int messageId = messageIds.incrementAndGet();
-        Pending waiting = new Pending(messageId, new CompletableFuture<>());
+        Pending waiting = new Pending(messageId, new ArrayBlockingQueue<>(1));
         pending = waiting;
-        try {
-            ObjectNode request = body.deepCopy().put("msg_id", messageId);
-            network.send(new Message(id, destination, request));
-            ObjectNode reply = await(waiting.reply(), timeout);
-            if (reply == null) {
-                throw new RpcException(
-                        ErrorCode.TIMEOUT.code(), "no answer: node=" + destination + ", timeout=" + timeout);
-            }
-            return checked(destination, request, reply, replyKeys);
-        } finally {
-            pending = null;
-        }
-    }
-
-    /** Returns null on timeout, or as soon as the run has failed. */
-    private @Nullable ObjectNode await(CompletableFuture<ObjectNode> reply, Duration timeout)
-            throws InterruptedException {
+        ObjectNode request = body.deepCopy().put("msg_id", messageId);
+        network.send(new Message(id, destination, request));
         long deadline = System.nanoTime() + timeout.toNanos();
         for (long left = timeout.toNanos(); left > 0 && network.error() == null; left = deadline - System.nanoTime()) {
-            try {
-                return reply.get(Math.min(left, POLL_NANOS), TimeUnit.NANOSECONDS);
-            } catch (TimeoutException e) {
-                // Check whether the run has failed, then keep waiting.
-            } catch (ExecutionException e) {
-                throw new AssertionError("only completed normally", e);
+            ObjectNode reply = waiting.reply().poll(Math.min(left, POLL_NANOS), TimeUnit.NANOSECONDS);
+            if (reply != null) {
+                return checked(destination, request, reply, replyKeys);
             }
         }
-        return null;
+        throw new RpcException(ErrorCode.TIMEOUT.code(), "no answer: node=" + destination + ", timeout=" + timeout);
     }
 
     private ObjectNode checked(String destination, ObjectNode request, ObjectNode reply, Set<String> replyKeys)
@@ -98,39 +79,34 @@ public final class RpcClient implements AutoCloseable {
         String type = reply.path("type").asText();
         if (type.equals("error")) {
             if (!reply.path("code").isInt()) {
-                return malformed(destination, "error without a code", request, reply);
+                throw malformed(destination, "error without a code", request, reply);
             }
             throw new RpcException(
                     reply.path("code").intValue(), reply.path("text").asText());
         }
         if (!type.equals(request.path("type").asText() + "_ok")) {
-            return malformed(destination, "unexpected type", request, reply);
+            throw malformed(destination, "unexpected type", request, reply);
         }
         for (String key : replyKeys) {
             if (!reply.has(key)) {
-                return malformed(destination, "missing " + key, request, reply);
+                throw malformed(destination, "missing " + key, request, reply);
             }
         }
         for (Map.Entry<String, JsonNode> entry : reply.properties()) {
             String name = entry.getKey();
             if (!replyKeys.contains(name) && !ALWAYS_ALLOWED.contains(name)) {
-                return malformed(destination, "unknown key " + name, request, reply);
+                throw malformed(destination, "unknown key " + name, request, reply);
             }
         }
         return reply;
     }
 
-    /**
-     * Fails the run because a reply does not match its request.
-     *
-     * @throws RpcException always
-     */
-    public ObjectNode malformed(String destination, String problem, JsonNode request, JsonNode reply)
-            throws RpcException {
+    /** Fails the run because a reply does not match its request, and returns the exception to throw. */
+    public RpcException malformed(String destination, String problem, JsonNode request, JsonNode reply) {
         String description = "malformed reply: node=" + destination + ", problem=" + problem + ", request=" + request
                 + ", line=" + reply;
         network.fail(description);
-        throw new RpcException(ErrorCode.TIMEOUT.code(), description);
+        return new RpcException(ErrorCode.TIMEOUT.code(), description);
     }
 
     @Override

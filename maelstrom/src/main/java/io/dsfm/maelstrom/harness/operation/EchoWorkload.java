@@ -2,7 +2,6 @@ package io.dsfm.maelstrom.harness.operation;
 
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.dsfm.maelstrom.protocol.Message;
-import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
@@ -17,11 +16,6 @@ record EchoWorkload(Random random) implements Workload {
     @Override
     public Invocation next(int thread) {
         return Invocation.read("echo", TextNode.valueOf("Please echo " + random.nextInt(128)));
-    }
-
-    @Override
-    public List<Invocation> finals(int thread) {
-        return List.of(next(thread).asFinal());
     }
 
     @Override

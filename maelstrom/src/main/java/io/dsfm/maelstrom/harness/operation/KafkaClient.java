@@ -28,22 +28,14 @@ final class KafkaClient implements WorkloadClient {
 
     @Override
     public Invocation prepare(Invocation operation) {
-        switch (operation.function()) {
-            case "poll" -> {
-                return positions.isEmpty() ? assignment.get() : operation;
-            }
-            case "commit_offsets" -> {
-                if (positions.isEmpty()) {
-                    return assignment.get();
-                }
-                return uncommitted.isEmpty()
-                        ? KafkaWorkload.poll()
-                        : Invocation.write("commit_offsets", KafkaWorkload.offsets(uncommitted));
-            }
-            default -> {
-                return operation;
-            }
+        boolean isCommit = operation.function().equals("commit_offsets");
+        if (positions.isEmpty() && (isCommit || operation.function().equals("poll"))) {
+            return assignment.get();
         }
+        if (isCommit && uncommitted.isEmpty()) {
+            return KafkaWorkload.poll();
+        }
+        return isCommit ? Invocation.write("commit_offsets", Message.JSON.valueToTree(uncommitted)) : operation;
     }
 
     @Override
@@ -69,7 +61,7 @@ final class KafkaClient implements WorkloadClient {
 
     private JsonNode poll() throws RpcException, InterruptedException {
         ObjectNode body = Message.newBody("poll");
-        body.set("offsets", KafkaWorkload.offsets(positions));
+        body.set("offsets", Message.JSON.valueToTree(positions));
         JsonNode messages = rpc.ask(body, "msgs").get("msgs");
         rpc.require(messages.isObject(), "not an object", body, messages);
         for (Map.Entry<String, JsonNode> log : messages.properties()) {

@@ -3,12 +3,10 @@ package io.dsfm.maelstrom.harness.operation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.Message;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
@@ -81,9 +79,7 @@ final class KafkaWorkload implements Workload {
     }
 
     private static Invocation assign(List<String> keys) {
-        ArrayNode value = Message.JSON.createArrayNode();
-        keys.forEach(value::add);
-        return Invocation.read("assign", value);
+        return Invocation.read("assign", Message.JSON.valueToTree(keys));
     }
 
     @Override
@@ -93,24 +89,12 @@ final class KafkaWorkload implements Workload {
 
     @Override
     public boolean mustRepeat(Invocation operation, JsonNode result) {
-        if (!operation.function().equals("poll")) {
-            return false;
-        }
-        boolean hasMessages = false;
-        for (JsonNode log : result.get(0).get(1)) {
-            hasMessages |= !log.isEmpty();
-        }
-        return hasMessages;
+        return operation.function().equals("poll")
+                && !result.get(0).get(1).valueStream().allMatch(JsonNode::isEmpty);
     }
 
     @Override
     public WorkloadClient client(NodeRpc rpc) {
         return new KafkaClient(rpc, this::assign);
-    }
-
-    static ObjectNode offsets(Map<String, Long> offsets) {
-        ObjectNode node = Message.JSON.createObjectNode();
-        offsets.forEach(node::put);
-        return node;
     }
 }

@@ -21,7 +21,7 @@ public record NodeRpc(RpcClient client, String node, Duration timeout) {
     /** Fails the run if a reply does not match its request. */
     void require(boolean matches, String problem, JsonNode request, JsonNode reply) throws RpcException {
         if (!matches) {
-            client.malformed(node, problem, request, reply);
+            throw client.malformed(node, problem, request, reply);
         }
     }
 }

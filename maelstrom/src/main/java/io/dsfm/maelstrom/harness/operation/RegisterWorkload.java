@@ -9,10 +9,11 @@ import io.dsfm.maelstrom.harness.net.RpcException;
 import io.dsfm.maelstrom.protocol.ErrorCode;
 import io.dsfm.maelstrom.protocol.Message;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Generates {@code lin-kv} reads, writes and compare-and-sets. Clients form groups of twice the node count, half of
@@ -34,14 +35,10 @@ final class RegisterWorkload implements Workload {
     private final Key[] keys;
     private int nextKey;
 
-    private static final class Key {
-        private final int number;
+    private final class Key {
+        private final int number = nextKey++;
         private int operations;
         private int unknown;
-
-        Key(int number) {
-            this.number = number;
-        }
     }
 
     RegisterWorkload(Random random, int nodes, int concurrency) {
@@ -49,9 +46,7 @@ final class RegisterWorkload implements Workload {
         this.nodes = nodes;
         this.groupSize = Math.min(2 * nodes, concurrency);
         this.keys = new Key[(concurrency + groupSize - 1) / groupSize];
-        for (int group = 0; group < keys.length; group++) {
-            keys[group] = new Key(nextKey++);
-        }
+        Arrays.setAll(keys, group -> new Key());
     }
 
     @Override
@@ -64,7 +59,7 @@ final class RegisterWorkload implements Workload {
         int group = thread / groupSize;
         Key key = keys[group];
         if (key.operations >= MAX_OPERATIONS || key.unknown >= MAX_UNKNOWN) {
-            key = new Key(nextKey++);
+            key = new Key();
             keys[group] = key;
         }
         key.operations++;
@@ -95,11 +90,7 @@ final class RegisterWorkload implements Workload {
 
     @Override
     public List<Invocation> finals(int thread) {
-        List<Invocation> finals = new ArrayList<>();
-        for (int number = 0; number < nextKey; number++) {
-            finals.add(read(number).asFinal());
-        }
-        return finals;
+        return IntStream.range(0, nextKey).mapToObj(key -> read(key).asFinal()).toList();
     }
 
     @Override

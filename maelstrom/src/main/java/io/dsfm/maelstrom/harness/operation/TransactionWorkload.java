@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.dsfm.maelstrom.protocol.Message;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,9 +33,7 @@ final class TransactionWorkload implements Workload {
     TransactionWorkload(String writeFunction, Random random) {
         this.writeFunction = writeFunction;
         this.random = random;
-        for (int slot = 0; slot < ACTIVE_KEYS; slot++) {
-            activeKeys[slot] = nextKey++;
-        }
+        Arrays.setAll(activeKeys, slot -> nextKey++);
     }
 
     @Override

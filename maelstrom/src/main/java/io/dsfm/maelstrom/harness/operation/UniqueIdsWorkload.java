@@ -2,7 +2,6 @@ package io.dsfm.maelstrom.harness.operation;
 
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.dsfm.maelstrom.protocol.Message;
-import java.util.List;
 import java.util.Set;
 
 /** Generates {@code unique-ids} requests. */
@@ -16,11 +15,6 @@ final class UniqueIdsWorkload implements Workload {
     @Override
     public Invocation next(int thread) {
         return Invocation.write("generate", NullNode.getInstance());
-    }
-
-    @Override
-    public List<Invocation> finals(int thread) {
-        return List.of(next(thread).asFinal());
     }
 
     @Override

@@ -25,7 +25,9 @@ public interface Workload {
     default void onInfo(Invocation operation) {}
 
     /** The operations that a client thread performs, in order, after all faults were healed. */
-    List<Invocation> finals(int thread);
+    default List<Invocation> finals(int thread) {
+        return List.of(next(thread).asFinal());
+    }
 
     /** Whether a final operation must be repeated after returning this result. */
     default boolean mustRepeat(Invocation operation, JsonNode result) {

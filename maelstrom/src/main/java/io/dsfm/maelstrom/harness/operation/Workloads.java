@@ -31,10 +31,10 @@ public final class Workloads {
         return switch (name) {
             case "echo" -> new EchoWorkload(random);
             case "unique-ids" -> new UniqueIdsWorkload();
-            case "broadcast" -> SetWorkload.broadcast(random);
-            case "g-set" -> SetWorkload.growOnlySet(random);
-            case "g-counter" -> new CounterWorkload(0, random);
-            case "pn-counter" -> new CounterWorkload(-5, random);
+            case "broadcast" -> AddReadWorkload.set("broadcast", "message", "messages", random);
+            case "g-set" -> AddReadWorkload.set("add", "element", "value", random);
+            case "g-counter" -> AddReadWorkload.counter(0, random);
+            case "pn-counter" -> AddReadWorkload.counter(-5, random);
             case "lin-kv" -> new RegisterWorkload(random, nodes, concurrency);
             case "txn-list-append" -> new TransactionWorkload("append", random);
             case "txn-rw-register" -> new TransactionWorkload("w", random);

@@ -1,6 +1,5 @@
 package io.dsfm.maelstrom.harness.process;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.harness.net.Network;
@@ -51,18 +50,14 @@ public final class NodeAdmin {
                             term,
                             status.path("last_index").asLong(),
                             status.path("commit_index").asLong(),
-                            texts(status.path("voters")),
-                            texts(status.path("learners")));
+                            Message.texts(status.path("voters")),
+                            Message.texts(status.path("learners")));
                 }
             } catch (RpcException e) {
                 // The node is down or busy.
             }
         }
         return leader;
-    }
-
-    private static List<String> texts(JsonNode array) {
-        return array.valueStream().map(JsonNode::asText).toList();
     }
 
     /** Asks the leader to add, promote or remove a node, or to transfer leadership to it, and waits for the answer. */

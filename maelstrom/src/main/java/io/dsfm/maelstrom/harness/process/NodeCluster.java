@@ -1,6 +1,5 @@
 package io.dsfm.maelstrom.harness.process;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.harness.agent.SyncAgent;
 import io.dsfm.maelstrom.harness.net.Network;
@@ -14,17 +13,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +47,8 @@ public final class NodeCluster implements AutoCloseable {
     private final ClusterOptions options;
     private final Network network;
     private final Map<String, LineProcess> processes = new TreeMap<>();
-    private final Map<String, Long> clockOffsetsMillis = new HashMap<>();
-    private final Set<String> suspended = new HashSet<>();
+    private final Map<String, Long> clockOffsetsMillis = new ConcurrentHashMap<>();
+    private final Set<String> suspended = ConcurrentHashMap.newKeySet();
     private final @Nullable Path agentJar;
 
     /**
@@ -58,7 +57,7 @@ public final class NodeCluster implements AutoCloseable {
      */
     private @Nullable RpcClient control;
 
-    private int killed;
+    private final AtomicInteger killed = new AtomicInteger();
     /** Empty until the membership changes. */
     private List<String> voters = List.of();
 
@@ -152,8 +151,7 @@ public final class NodeCluster implements AutoCloseable {
     /** Sends {@code init}, waits for the reply, and then lets client traffic reach the node. */
     private void init(String node) throws RpcException, InterruptedException {
         ObjectNode body = Message.newBody("init").put("node_id", node);
-        ArrayNode ids = body.putArray("node_ids");
-        options.nodes().forEach(ids::add);
+        options.nodes().forEach(body.putArray("node_ids")::add);
         try (RpcClient client = new RpcClient(network)) {
             client.ask(node, body, Set.of(), options.startTimeout());
             network.admitClients(node);
@@ -216,18 +214,14 @@ public final class NodeCluster implements AutoCloseable {
     }
 
     /** The number of processes killed so far. */
-    public synchronized int killed() {
-        return killed;
+    public int killed() {
+        return killed.get();
     }
 
     /** Sends SIGKILL. The data directory keeps everything that the process wrote, fsynced or not. */
     public void kill(List<String> nodes) throws IOException, InterruptedException {
-        forAll(nodes, node -> {
-            stop(node);
-            synchronized (this) {
-                killed++;
-            }
-        });
+        forAll(nodes, this::stop);
+        killed.addAndGet(nodes.size());
     }
 
     /** Like {@link #kill}, but does not count as a fault. */
@@ -256,24 +250,18 @@ public final class NodeCluster implements AutoCloseable {
     /** Sends SIGSTOP. */
     public void suspend(List<String> nodes) throws IOException, InterruptedException {
         forAll(nodes, node -> process(node).process().suspend());
-        synchronized (this) {
-            suspended.addAll(nodes);
-        }
+        suspended.addAll(nodes);
     }
 
     /** Sends SIGCONT. */
     public void resume(List<String> nodes) throws IOException, InterruptedException {
         forAll(nodes, node -> process(node).process().resume());
-        synchronized (this) {
-            nodes.forEach(suspended::remove);
-        }
+        nodes.forEach(suspended::remove);
     }
 
     /** Skews the node's clock by the given offset, which persists across restarts. */
     public void setClock(String node, long offsetMillis) {
-        synchronized (this) {
-            clockOffsetsMillis.put(node, offsetMillis);
-        }
+        clockOffsetsMillis.put(node, offsetMillis);
         control().tell(node, Message.newBody("dsfm_clock_jump").put("offset_millis", offsetMillis));
     }
 
@@ -303,11 +291,10 @@ public final class NodeCluster implements AutoCloseable {
         try {
             List<Future<?>> tasks = new ArrayList<>();
             for (String node : nodes) {
-                Callable<@Nullable Void> call = () -> {
+                tasks.add(threads.submit(() -> {
                     task.run(node);
                     return null;
-                };
-                tasks.add(threads.submit(call));
+                }));
             }
             for (Future<?> running : tasks) {
                 running.get();
@@ -352,7 +339,7 @@ public final class NodeCluster implements AutoCloseable {
             if (control != null) {
                 control.close();
             }
-            running = new ArrayList<>(processes.values());
+            running = List.copyOf(processes.values());
         }
         running.forEach(process -> process.process().kill()); // signal all first, in case the wait is interrupted
         for (LineProcess process : running) {

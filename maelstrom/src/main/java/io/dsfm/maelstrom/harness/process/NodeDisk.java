@@ -2,11 +2,8 @@ package io.dsfm.maelstrom.harness.process;
 
 import io.dsfm.maelstrom.harness.agent.DiskControl;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -51,14 +48,14 @@ public record NodeDisk(Path data, Path journal) {
 
     /** Deletes all data, as if the disk had been replaced. */
     public void replace() throws IOException {
-        List<Path> below;
-        try (Stream<Path> walk = Files.walk(data)) {
-            below = walk.filter(path -> !path.equals(data))
-                    .sorted(Comparator.reverseOrder())
-                    .toList();
-        }
-        for (Path path : below) {
-            Files.delete(path);
+        clear(data);
+    }
+
+    public static void clear(Path directory) throws IOException {
+        try (Stream<Path> below = Files.walk(directory).skip(1)) {
+            for (Path path : below.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
         }
     }
 
@@ -84,18 +81,15 @@ public record NodeDisk(Path data, Path journal) {
         }
         List<Path> files = List.copyOf(kinds.values()).get(random.nextInt(kinds.size()));
         Path file = files.get(random.nextInt(files.size()));
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(channel.size(), Integer.MAX_VALUE));
-            while (bytes.hasRemaining() && channel.read(bytes, bytes.position()) > 0) {}
-            int written = bytes.position();
-            while (written > 1 && bytes.get(written - 1) == 0) {
-                written--; // skip preallocated zeros
-            }
-            int at = random.nextInt(written);
-            byte before = bytes.get(at);
-            byte after = (byte) (before ^ 1 << random.nextInt(Byte.SIZE));
-            channel.write(ByteBuffer.wrap(new byte[] {after}), at);
-            return data.relativize(file) + ", byte " + at + " of " + written + ": " + before + " -> " + after;
+        byte[] bytes = Files.readAllBytes(file);
+        int written = bytes.length;
+        while (written > 1 && bytes[written - 1] == 0) {
+            written--; // skip preallocated zeros
         }
+        int at = random.nextInt(written);
+        byte before = bytes[at];
+        bytes[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        Files.write(file, bytes);
+        return data.relativize(file) + ", byte " + at + " of " + written + ": " + before + " -> " + bytes[at];
     }
 }

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Scanner;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
@@ -117,17 +116,14 @@ record UnsyncedBytes(Path directory, Path journal) {
         if (!Files.exists(journal)) {
             throw new IOException("the node has recorded no syncs, so nothing can be dropped: journal=" + journal);
         }
-        try (Stream<String> lines = Files.lines(journal, US_ASCII)) {
-            for (String line : (Iterable<String>) lines::iterator) {
-                try (Scanner numbers = new Scanner(line)) {
-                    long inode = numbers.nextLong();
-                    if (inode < 0) {
-                        throw new IOException(
-                                "a file was fsynced, but the agent did not see it being opened: journal=" + journal);
-                    }
-                    syncs.put(inode, new Synced(numbers.nextLong(), numbers.nextLong()));
-                }
+        for (String line : Files.readAllLines(journal, US_ASCII)) {
+            long[] numbers =
+                    Stream.of(line.split(" ")).mapToLong(Long::parseLong).toArray();
+            if (numbers[0] < 0) {
+                throw new IOException(
+                        "a file was fsynced, but the agent did not see it being opened: journal=" + journal);
             }
+            syncs.put(numbers[0], new Synced(numbers[1], numbers[2]));
         }
         return syncs;
     }

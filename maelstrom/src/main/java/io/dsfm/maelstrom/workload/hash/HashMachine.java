@@ -133,48 +133,14 @@ final class HashMachine implements StateMachine, Revertible {
 
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
-        SnapshotWriter writer = new SnapshotWriter(out);
-        List<Key> registers = tables.registerKeys();
-        writer.count(registers.size());
-        for (Key key : registers) {
-            byte @Nullable [] value = tables.register(key);
-            writer.register(key, value == null ? new byte[0] : value);
-        }
-        List<Key> lists = tables.listKeys();
-        writer.count(lists.size());
-        for (Key key : lists) {
-            writer.list(key, tables.items(key).size());
-            for (byte[] item : tables.items(key)) {
-                writer.item(item);
-            }
-        }
-        List<Key> numbers = tables.numberKeys();
-        writer.count(numbers.size());
-        for (Key key : numbers) {
-            writer.number(key, numberOr(key, 0));
-        }
+        tables.writeTo(new SnapshotWriter(out));
     }
 
     @Override
     public void restoreSnapshot(InputStream in) throws IOException {
         undo.clear();
         tables.clear();
-        SnapshotReader.read(in, new SnapshotReader.Sink() {
-            @Override
-            public void onRegister(Key key, byte[] value) {
-                tables.setRegister(key, value);
-            }
-
-            @Override
-            public void onItem(Key key, byte[] item) {
-                tables.append(key, item);
-            }
-
-            @Override
-            public void onNumber(Key key, long number) {
-                tables.setNumber(key, number);
-            }
-        });
+        new SnapshotReader(in).read(tables::setRegister, tables::append, tables::setNumber);
     }
 
     @Override

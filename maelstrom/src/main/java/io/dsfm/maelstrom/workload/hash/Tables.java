@@ -1,7 +1,9 @@
 package io.dsfm.maelstrom.workload.hash;
 
 import io.dsfm.maelstrom.workload.store.Key;
+import io.dsfm.maelstrom.workload.store.SnapshotWriter;
 import io.dsfm.maelstrom.workload.store.StateDigest;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,15 +24,10 @@ final class Tables {
     private final UndoLog undo;
     private long sum;
 
-    /** A list with the hash chain of each of its prefixes. */
     private static final class GrowingList {
         private final List<byte[]> items = new ArrayList<>();
-        private final List<Long> chains = new ArrayList<>();
+        private long chain = StateDigest.EMPTY_CHAIN;
         private long bytes;
-
-        long chain() {
-            return chains.isEmpty() ? StateDigest.EMPTY_CHAIN : chains.get(chains.size() - 1);
-        }
     }
 
     Tables(UndoLog undo) {
@@ -79,29 +76,23 @@ final class Tables {
     /** Appends an item and returns its index. */
     int append(Key key, byte[] item) {
         GrowingList list = lists.computeIfAbsent(key, unknown -> new GrowingList());
-        sum -= list.items.isEmpty() ? 0 : StateDigest.ofList(key, list.chain());
-        list.chains.add(StateDigest.chain(list.chain(), item));
+        long chainBefore = list.chain;
+        long sumBefore = sum;
+        sum -= list.items.isEmpty() ? 0 : StateDigest.ofList(key, list.chain);
+        list.chain = StateDigest.chain(list.chain, item);
         list.items.add(item);
         list.bytes += item.length + 4L;
-        sum += StateDigest.ofList(key, list.chain());
-        undo.onChange(() -> removeLast(key));
+        sum += StateDigest.ofList(key, list.chain);
+        undo.onChange(() -> {
+            list.items.remove(list.items.size() - 1);
+            list.bytes -= item.length + 4L;
+            list.chain = chainBefore;
+            sum = sumBefore;
+            if (list.items.isEmpty()) {
+                lists.remove(key);
+            }
+        });
         return list.items.size() - 1;
-    }
-
-    private void removeLast(Key key) {
-        GrowingList list = lists.get(key);
-        if (list == null) {
-            throw new IllegalStateException("cannot undo an append to a missing list: key=" + key);
-        }
-        sum -= StateDigest.ofList(key, list.chain());
-        byte[] item = list.items.remove(list.items.size() - 1);
-        list.chains.remove(list.chains.size() - 1);
-        list.bytes -= item.length + 4L;
-        if (list.items.isEmpty()) {
-            lists.remove(key);
-        } else {
-            sum += StateDigest.ofList(key, list.chain());
-        }
     }
 
     /** A live view of a list's items, which the caller must not retain. */
@@ -120,12 +111,19 @@ final class Tables {
         return List.copyOf(new TreeSet<>(registers.keySet()));
     }
 
-    List<Key> listKeys() {
-        return List.copyOf(new TreeSet<>(lists.keySet()));
-    }
-
-    List<Key> numberKeys() {
-        return List.copyOf(new TreeSet<>(numbers.keySet()));
+    void writeTo(SnapshotWriter writer) throws IOException {
+        writer.count(registers.size());
+        for (Key key : registerKeys()) {
+            writer.register(key, registers.get(key));
+        }
+        writer.count(lists.size());
+        for (Key key : new TreeSet<>(lists.keySet())) {
+            writer.list(key, items(key));
+        }
+        writer.count(numbers.size());
+        for (Key key : new TreeSet<>(numbers.keySet())) {
+            writer.number(key, numbers.get(key));
+        }
     }
 
     long digest() {

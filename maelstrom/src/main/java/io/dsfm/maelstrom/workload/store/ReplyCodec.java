@@ -56,7 +56,7 @@ public final class ReplyCodec {
     private static void write(DataOutputStream out, Result result) throws IOException {
         if (result instanceof Result.Value value) {
             out.writeByte(VALUE);
-            item(out, value.bytes());
+            StepCodec.value(out, value.bytes());
         } else if (result instanceof Result.Count count) {
             out.writeByte(COUNT);
             out.writeLong(count.number());
@@ -64,16 +64,11 @@ public final class ReplyCodec {
             out.writeByte(SEQUENCE);
             out.writeInt(sequence.items().size());
             for (byte[] item : sequence.items()) {
-                item(out, item);
+                StepCodec.value(out, item);
             }
         } else {
             out.writeByte(result instanceof Result.Absent ? ABSENT : NONE);
         }
-    }
-
-    private static void item(DataOutputStream out, byte[] bytes) throws IOException {
-        out.writeInt(bytes.length);
-        out.write(bytes);
     }
 
     /** Decodes a reply. Malformed bytes cause an unchecked exception. */
@@ -92,23 +87,17 @@ public final class ReplyCodec {
         return switch (tag) {
             case ABSENT -> Result.ABSENT;
             case NONE -> Result.NONE;
-            case VALUE -> new Result.Value(item(bytes));
+            case VALUE -> new Result.Value(StepCodec.value(bytes));
             case COUNT -> new Result.Count(bytes.getLong());
             case SEQUENCE -> {
                 int count = bytes.getInt();
                 List<byte[]> items = new ArrayList<>();
                 for (int i = 0; i < count; i++) {
-                    items.add(item(bytes));
+                    items.add(StepCodec.value(bytes));
                 }
                 yield new Result.Sequence(items);
             }
             default -> throw new IllegalArgumentException("unknown result: tag=" + tag);
         };
-    }
-
-    private static byte[] item(ByteBuffer bytes) {
-        byte[] item = new byte[bytes.getInt()];
-        bytes.get(item);
-        return item;
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.maelstrom.workload.store;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,31 +15,18 @@ public final class SnapshotReader {
 
     private final DataInputStream in;
 
-    private SnapshotReader(DataInputStream in) {
-        this.in = in;
+    public SnapshotReader(InputStream in) {
+        this.in = new DataInputStream(in);
     }
 
-    /** Receives the entries of a snapshot in order. */
-    public interface Sink {
-        void onRegister(Key key, byte[] value);
-
-        /** Receives the next item of a list. */
-        void onItem(Key key, byte[] item);
-
-        void onNumber(Key key, long number);
-    }
-
-    /** Reads a whole snapshot. */
-    public static void read(InputStream in, Sink sink) throws IOException {
-        new SnapshotReader(new DataInputStream(in)).read(sink);
-    }
-
-    private void read(Sink sink) throws IOException {
+    /** Passes on all entries in order, and a list item by item. */
+    public void read(BiConsumer<Key, byte[]> onRegister, BiConsumer<Key, byte[]> onItem, BiConsumer<Key, Long> onNumber)
+            throws IOException {
         require(in.readInt() == SnapshotWriter.MAGIC, "wrong magic number");
         Key last = null;
         for (int left = count(); left > 0; left--) {
             last = key(last);
-            sink.onRegister(last, value());
+            onRegister.accept(last, value());
         }
         last = null;
         for (int left = count(); left > 0; left--) {
@@ -46,13 +34,13 @@ public final class SnapshotReader {
             int items = count();
             require(items > 0, "a list without items");
             for (int i = 0; i < items; i++) {
-                sink.onItem(last, value());
+                onItem.accept(last, value());
             }
         }
         last = null;
         for (int left = count(); left > 0; left--) {
             last = key(last);
-            sink.onNumber(last, in.readLong());
+            onNumber.accept(last, in.readLong());
         }
         require(in.read() < 0, "trailing bytes");
     }

@@ -3,6 +3,7 @@ package io.dsfm.maelstrom.workload.store;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 
 /**
  * Writes snapshots. The big-endian format is a 4-byte magic number and three sections: registers, lists and numbers.
@@ -29,34 +30,20 @@ public final class SnapshotWriter {
     }
 
     public void register(Key key, byte[] value) throws IOException {
-        key(key);
-        value(value);
+        StepCodec.key(out, key);
+        StepCodec.value(out, value);
     }
 
-    /** Starts a list. Call {@link #item} for each of its items. */
-    public void list(Key key, int items) throws IOException {
-        key(key);
-        out.writeInt(items);
-    }
-
-    /** Writes the next list item. */
-    public void item(byte[] item) throws IOException {
-        value(item);
+    public void list(Key key, List<byte[]> items) throws IOException {
+        StepCodec.key(out, key);
+        out.writeInt(items.size());
+        for (byte[] item : items) {
+            StepCodec.value(out, item);
+        }
     }
 
     public void number(Key key, long number) throws IOException {
-        key(key);
+        StepCodec.key(out, key);
         out.writeLong(number);
-    }
-
-    private void key(Key key) throws IOException {
-        out.writeByte(key.space());
-        out.writeShort(key.name().length);
-        out.write(key.name());
-    }
-
-    private void value(byte[] value) throws IOException {
-        out.writeInt(value.length);
-        out.write(value);
     }
 }

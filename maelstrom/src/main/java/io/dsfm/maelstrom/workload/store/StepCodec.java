@@ -93,12 +93,16 @@ public final class StepCodec {
 
     private static void head(DataOutputStream out, int code, Key key) throws IOException {
         out.writeByte(code);
+        key(out, key);
+    }
+
+    static void key(DataOutputStream out, Key key) throws IOException {
         out.writeByte(key.space());
         out.writeShort(key.name().length);
         out.write(key.name());
     }
 
-    private static void value(DataOutputStream out, byte[] bytes) throws IOException {
+    static void value(DataOutputStream out, byte[] bytes) throws IOException {
         if (bytes.length > VALUE_BYTES) {
             throw new IllegalArgumentException("valueBytes=" + bytes.length + ", accepted: up to " + VALUE_BYTES);
         }
@@ -157,7 +161,7 @@ public final class StepCodec {
         };
     }
 
-    private static byte[] value(ByteBuffer bytes) {
+    static byte[] value(ByteBuffer bytes) {
         return take(bytes, bytes.getInt(), VALUE_BYTES);
     }
 

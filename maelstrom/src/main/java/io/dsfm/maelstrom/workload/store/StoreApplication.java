@@ -1,13 +1,12 @@
 package io.dsfm.maelstrom.workload.store;
 
+import io.dsfm.statemachine.StateMachineProvider;
+
 /** The application name and the limits that all variants share. */
-public final class StoreApplication {
+public abstract class StoreApplication implements StateMachineProvider {
 
     /** The name of the application. */
     public static final String NAME = "maelstrom-store";
-
-    /** The version of the specification. */
-    public static final int VERSION = 1;
 
     /**
      * An input that reads a list is rejected with {@link Status#TOO_LONG} if the list's size (counting 4 extra bytes
@@ -21,5 +20,13 @@ public final class StoreApplication {
     /** The limit on list items in one query result, counting 4 extra bytes per item. Later queries fetch the rest. */
     public static final int ANSWER_BYTES = 4 << 20;
 
-    private StoreApplication() {}
+    @Override
+    public final String application() {
+        return NAME;
+    }
+
+    @Override
+    public final int specificationVersion() {
+        return 1;
+    }
 }

@@ -19,30 +19,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongBinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the store with persistent maps.
  *
  * <p>Threading: the instance's thread.
- *
- * <p>Invariants: marks are sorted by point, newest first.
  */
 final class TreeMachine implements StateMachine, Revertible, Freezable {
 
     private State state = State.EMPTY;
-    private final Deque<Mark> marks = new ArrayDeque<>();
-
-    private record Mark(long point, State state) {}
-
-    /** The state after a step, and the step's result. */
-    private record Applied(State state, Result result) {}
+    private final TreeMap<Long, State> marks = new TreeMap<>();
 
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
@@ -53,14 +46,8 @@ final class TreeMachine implements StateMachine, Revertible, Freezable {
             outputs.reply(ReplyCodec.refusal(refused));
             return;
         }
-        State next = state;
         List<Result> results = new ArrayList<>();
-        for (Step step : steps.get()) {
-            Applied applied = apply(next, step);
-            next = applied.state();
-            results.add(applied.result());
-        }
-        state = next;
+        steps.get().forEach(step -> results.add(apply(step)));
         outputs.reply(ReplyCodec.encode(results));
     }
 
@@ -90,29 +77,30 @@ final class TreeMachine implements StateMachine, Revertible, Freezable {
         return held == null ? 0 : held.length;
     }
 
-    private static Applied apply(State before, Step step) {
+    private Result apply(Step step) {
+        Key key = step.key();
         if (step instanceof Step.Put put) {
-            return new Applied(before.withRegister(put.key(), put.value()), Result.NONE);
+            state = state.withRegister(key, put.value());
+            return Result.NONE;
+        } else if (step instanceof Step.CompareAndSet cas) {
+            state = state.withRegister(key, cas.to());
+            return Result.NONE;
+        } else if (step instanceof Step.Append append) {
+            state = state.withItem(key, append.item());
+            return new Result.Count(state.lists().get(key).length() - 1);
+        } else if (step instanceof Step.Add add) {
+            return merge(key, add.delta(), Long::sum);
+        } else if (step instanceof Step.RaiseTo raise) {
+            return merge(key, raise.floor(), Math::max);
         }
-        if (step instanceof Step.CompareAndSet cas) {
-            return new Applied(before.withRegister(cas.key(), cas.to()), Result.NONE);
-        }
-        if (step instanceof Step.Append append) {
-            State after = before.withItem(append.key(), append.item());
-            SharedList list = after.lists().get(append.key());
-            return new Applied(after, new Result.Count(list == null ? 0 : list.length() - 1));
-        }
-        if (step instanceof Step.Add add) {
-            Long held = before.numbers().get(add.key());
-            long sum = (held == null ? 0 : held) + add.delta();
-            return new Applied(before.withNumber(add.key(), sum), new Result.Count(sum));
-        }
-        if (step instanceof Step.RaiseTo raise) {
-            Long held = before.numbers().get(raise.key());
-            long number = held == null ? raise.floor() : Math.max(held, raise.floor());
-            return new Applied(before.withNumber(raise.key(), number), new Result.Count(number));
-        }
-        return new Applied(before, read(before, step));
+        return read(state, step);
+    }
+
+    private Result merge(Key key, long operand, LongBinaryOperator operator) {
+        Long held = state.numbers().get(key);
+        long number = held == null ? operand : operator.applyAsLong(held, operand);
+        state = state.withNumber(key, number);
+        return new Result.Count(number);
     }
 
     private static Result read(State from, Step step) {
@@ -168,12 +156,7 @@ final class TreeMachine implements StateMachine, Revertible, Freezable {
         writer.count(state.registers().size());
         state.registers().forEach(writer::register);
         writer.count(state.lists().size());
-        state.lists().<IOException>forEach((key, list) -> {
-            writer.list(key, list.length());
-            for (byte[] item : list.from(0, list.length())) {
-                writer.item(item);
-            }
-        });
+        state.lists().<IOException>forEach((key, list) -> writer.list(key, list.from(0, list.length())));
         writer.count(state.numbers().size());
         state.numbers().forEach(writer::number);
     }
@@ -182,22 +165,11 @@ final class TreeMachine implements StateMachine, Revertible, Freezable {
     public void restoreSnapshot(InputStream in) throws IOException {
         marks.clear();
         state = State.EMPTY;
-        SnapshotReader.read(in, new SnapshotReader.Sink() {
-            @Override
-            public void onRegister(Key key, byte[] value) {
-                state = state.withRegister(key, value);
-            }
-
-            @Override
-            public void onItem(Key key, byte[] item) {
-                state = state.withItem(key, item);
-            }
-
-            @Override
-            public void onNumber(Key key, long number) {
-                state = state.withNumber(key, number);
-            }
-        });
+        new SnapshotReader(in)
+                .read(
+                        (key, value) -> state = state.withRegister(key, value),
+                        (key, item) -> state = state.withItem(key, item),
+                        (key, number) -> state = state.withNumber(key, number));
     }
 
     @Override
@@ -207,24 +179,20 @@ final class TreeMachine implements StateMachine, Revertible, Freezable {
 
     @Override
     public void mark(long point) {
-        marks.push(new Mark(point, state));
+        marks.put(point, state);
     }
 
     @Override
     public void revertTo(long point) {
-        while (!marks.isEmpty() && marks.element().point() > point) {
-            marks.remove();
-        }
-        if (marks.isEmpty() || marks.element().point() != point) {
+        marks.tailMap(point, false).clear();
+        if (!marks.containsKey(point)) {
             throw new IllegalArgumentException("not marked: point=" + point);
         }
-        state = marks.element().state();
+        state = marks.get(point);
     }
 
     @Override
     public void forgetBefore(long point) {
-        while (!marks.isEmpty() && marks.getLast().point() < point) {
-            marks.removeLast();
-        }
+        marks.headMap(point).clear();
     }
 }

@@ -10,29 +10,25 @@ import io.dsfm.maelstrom.protocol.Message;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 
-/** Generates Maelstrom's two grow-only set workloads, {@code g-set} and {@code broadcast}. */
-final class SetWorkload implements Workload {
+/**
+ * Generates the workloads that add to one set or counter, and read it whole.
+ *
+ * @param addKey the request's field for the addend
+ * @param readKey the reply's field for the set or the sum
+ */
+record AddReadWorkload(String addFunction, String addKey, String readKey, IntSupplier addends, Random random)
+        implements Workload {
+    private static final String DELTA = "delta";
 
-    private final String addFunction;
-    private final String addKey;
-    private final String readKey;
-    private final Random random;
-    private int nextElement;
-
-    private SetWorkload(String addFunction, String addKey, String readKey, Random random) {
-        this.addFunction = addFunction;
-        this.addKey = addKey;
-        this.readKey = readKey;
-        this.random = random;
+    static Workload set(String addFunction, String addKey, String readKey, Random random) {
+        return new AddReadWorkload(addFunction, addKey, readKey, new AtomicInteger()::getAndIncrement, random);
     }
 
-    static SetWorkload growOnlySet(Random random) {
-        return new SetWorkload("add", "element", "value", random);
-    }
-
-    static SetWorkload broadcast(Random random) {
-        return new SetWorkload("broadcast", "message", "messages", random);
+    static Workload counter(int smallestDelta, Random random) {
+        return new AddReadWorkload("add", DELTA, "value", () -> smallestDelta + random.nextInt(10), random);
     }
 
     @Override
@@ -43,7 +39,7 @@ final class SetWorkload implements Workload {
     @Override
     public Invocation next(int thread) {
         return random.nextBoolean()
-                ? Invocation.write(addFunction, IntNode.valueOf(nextElement++))
+                ? Invocation.write(addFunction, IntNode.valueOf(addends.getAsInt()))
                 : Invocation.read("read", NullNode.getInstance());
     }
 
@@ -56,9 +52,13 @@ final class SetWorkload implements Workload {
     public WorkloadClient client(NodeRpc rpc) {
         return operation -> {
             if (operation.function().equals("read")) {
-                JsonNode elements = rpc.ask(Message.newBody("read"), readKey).get(readKey);
-                rpc.require(elements.isArray(), "not an array", operation.value(), elements);
-                return elements;
+                JsonNode value = rpc.ask(Message.newBody("read"), readKey).get(readKey);
+                if (addKey.equals(DELTA)) {
+                    rpc.require(value.isIntegralNumber(), "not an integer", operation.value(), value);
+                } else {
+                    rpc.require(value.isArray(), "not an array", operation.value(), value);
+                }
+                return value;
             }
             rpc.ask(Message.newBody(addFunction).set(addKey, operation.value()));
             return operation.value();
