@@ -32,7 +32,6 @@ final class ChildJvmMain {
     /** Files that do not count as left behind. */
     private final Set<Path> excusedFiles = new HashSet<>();
 
-    /** Started by {@link ChildJvm}. */
     public static void main(String[] arguments) throws IOException {
         ChildJvmMain main = new ChildJvmMain();
         // Keep anything that the state machine prints out of the protocol stream.

@@ -138,13 +138,11 @@ final class CodeScan {
         return findings;
     }
 
-    /** Whether the code uses a member that matches the pattern. */
     boolean uses(Pattern member) {
         return used.stream()
                 .anyMatch(reference -> member.matcher(reference.toString()).matches());
     }
 
-    /** The members of the application's classes that the code uses. */
     List<Reference> applicationMembers() {
         return used.stream()
                 .filter(reference -> load(reference.owner()).isPresent() && libraries.isApplication(reference.owner()))

@@ -12,7 +12,6 @@ import java.util.TreeMap;
 /** Repeats the run in child JVMs with different locales, time zones, charsets and identity hash codes. */
 final class CrossJvmCheck {
 
-    /** A failure, and the steps that led to it. */
     record Found(Optional<Observation> observation, int variant, List<Step> steps) {}
 
     /**

@@ -51,7 +51,6 @@ final class Execution implements AutoCloseable {
     /** A digest of the last step's outputs, query answer or snapshot. */
     private long stepDigest;
 
-    /** Creates instances in their initial state. */
     Execution(List<Variant> variants, Predicate<byte[]> isRejection, Extent extent) {
         boolean isExhaustive = extent == Extent.ALL;
         this.exchangeBudget = new SnapshotBudget(isExhaustive);
@@ -222,7 +221,6 @@ final class Execution implements AutoCloseable {
         return instance.toString();
     }
 
-    /** Closes all instances. */
     @Override
     public void close() {
         freezes.forEach(FreezeTrack::close);

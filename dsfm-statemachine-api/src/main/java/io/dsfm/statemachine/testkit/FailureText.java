@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 /**
  * Formats the message of a {@link TestKitFailure}.
  *
- * @param providers the variants under test
  * @param discovered the application name passed to {@link StateMachineTestKit#discover}, or the empty string
  * @param repeatedBy the command line that repeats the test, or the empty string
  * @param settings the kit's configuration calls that are needed to reproduce the failure, or the empty string

@@ -26,7 +26,6 @@ final class HashIteration {
 
     private HashIteration() {}
 
-    /** Returns the call that iterates over a hash collection, if there is one. */
     static Optional<Reference> find(Method method) {
         List<Reference> calls = method.references();
         if (calls.stream().anyMatch(call -> matches(ORDERED, call))) {

@@ -7,7 +7,6 @@ import java.util.function.Predicate;
 /** A property that every state must have. */
 record Invariant(String name, Predicate<StateMachine> holds) {
 
-    /** Throws {@link Mismatch} unless the machine's state has the property. */
     void check(String label, StateMachine machine) {
         String violated = "the invariant '" + name + "' is violated";
         boolean isKept;

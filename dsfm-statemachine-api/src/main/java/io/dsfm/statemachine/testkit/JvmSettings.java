@@ -7,8 +7,6 @@ import java.util.List;
  * JVM settings that must not affect a state machine. An empty value means the same as in this JVM.
  *
  * @param locale a language and country, such as {@code tr-TR}
- * @param timeZone a time zone id
- * @param charset a charset name
  * @param identityHashes the value of HotSpot's {@code -XX:hashCode} option
  */
 record JvmSettings(String locale, String timeZone, String charset, String identityHashes) {
@@ -24,7 +22,6 @@ record JvmSettings(String locale, String timeZone, String charset, String identi
     /** Different digits, decimal separator and calendar, a single-byte charset, and sequential identity hash codes. */
     static final JvmSettings PERSIAN = new JvmSettings("fa-IR", "America/St_Johns", "ISO-8859-1", "3");
 
-    /** The JVM options that apply these settings. */
     List<String> options() {
         List<String> options = new ArrayList<>();
         if (!locale.isEmpty()) {

@@ -35,12 +35,10 @@ final class LogRunner {
         return timers;
     }
 
-    /** How many timers have fired. */
     long firings() {
         return firings;
     }
 
-    /** Continues from another position. */
     void moveTo(Position newPosition, TimerTable newTimers) {
         position.set(newPosition);
         timers = newTimers.copy();

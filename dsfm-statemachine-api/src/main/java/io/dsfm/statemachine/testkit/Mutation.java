@@ -4,15 +4,11 @@ import java.util.Arrays;
 
 /** A way to corrupt an input, to test how a variant handles malformed bytes. */
 enum Mutation {
-    /** The input is unchanged. */
     NONE("as given"),
-    /** The input is truncated. */
     CUT("truncated"),
-    /** Bytes are appended. */
     PADDED("padded"),
     /** One to three bits are flipped. */
     FLIPPED("bit-flipped"),
-    /** The bytes are random. */
     RANDOM("random bytes"),
     /** A part of the input is made very long; applied only by {@link ExtremeInputs}. */
     STRETCHED("lengthened");

@@ -31,7 +31,6 @@ final class Opcodes {
         return opcode == 182 || opcode == 185;
     }
 
-    /** invokedynamic. */
     static boolean isDynamic(int opcode) {
         return opcode == 186;
     }

@@ -33,7 +33,6 @@ final class OutputBuffer implements Outputs {
     /** The cause with which this output was marked as failed, or null. */
     private Throwable failure;
 
-    /** Accepts at most {@code bytesMax} bytes for each input. */
     OutputBuffer(int bytesMax) {
         this.bytesMax = bytesMax;
     }
@@ -124,7 +123,6 @@ final class OutputBuffer implements Outputs {
         }
     }
 
-    /** Applies the timer operations to {@code table}. */
     void applyTimersTo(TimerTable table) {
         for (int i = 0; i < timers.position(); i += 17) {
             if (timers.get(i) == SCHEDULE) {
@@ -152,7 +150,6 @@ final class OutputBuffer implements Outputs {
         return Arrays.equals(timers.array(), 0, timers.position(), other.timers.array(), 0, other.timers.position());
     }
 
-    /** Passes each event's bytes and type to {@code consumer}. */
     void forEachEvent(ObjIntConsumer<ByteBuffer> consumer) {
         for (int i = 0; i < events.position(); i += 8 + events.getInt(i + 4)) {
             consumer.accept(
@@ -170,7 +167,6 @@ final class OutputBuffer implements Outputs {
         return Digest64.append(digest, timers.array(), 0, timers.position());
     }
 
-    /** Describes the output, with the reply and the events in this format. */
     String format(TextFormat format) {
         StringBuilder text = new StringBuilder(
                 replyLength == NO_REPLY

@@ -19,12 +19,10 @@ record RepeatCheck(Check check, Variant variant, Variant repeated, int place, St
     /** Retries for reproducing a difference, since two executions can match by chance. */
     private static final int MAX_RETRIES = 64;
 
-    /** Compares several executions in this JVM. */
     static RepeatCheck here(Check check, Variant variant, String what) {
         return new RepeatCheck(check, variant, variant, 0, what, Optional.empty());
     }
 
-    /** Compares with an execution in which inputs are marked as replayed. */
     static RepeatCheck replayed(Variant variant, Variant.Replays replays) {
         String what =
                 "produces different bytes when inputs are replayed; use InputContext.isReplay only for logging and metrics";

@@ -19,7 +19,6 @@ record Run(List<StateMachineProvider> providers, Trial trial, Options options, F
     /** Only this many of the last steps are kept for shrinking. */
     private static final int MAX_STEPS_TO_SHRINK = 100_000;
 
-    /** The maximum number of inputs that child JVMs execute. */
     private static final int MAX_IN_OTHER_PROCESSES = 20_000;
 
     private static final Pattern IS_REPLAY = Pattern.compile(".*\\.isReplay");

@@ -5,13 +5,11 @@ package io.dsfm.statemachine.testkit;
  * grows, so a run ten times as long has only about twice as many of them.
  */
 enum Sampling {
-    /** Fires the timers that are due. */
     TIMERS_DUE(4, false),
     /** Advances to the next deadline, and fires the timers. */
     NEXT_DEADLINE(48, false),
     /** Advances past a deadline, and executes an input before the timers. */
     LATE_TIMERS(256, false),
-    /** Sends a query to all instances. */
     QUERY(64, false),
     /** Restores snapshots, and compares the restored instances with the originals for a while. */
     SNAPSHOT(128, true),

@@ -19,7 +19,6 @@ final class ShortReadStream extends InputStream {
         this.bytes = bytes;
     }
 
-    /** How many bytes were not read. */
     int unread() {
         return bytes.length - at;
     }

@@ -29,13 +29,7 @@ final class Shrinker {
     private long stepsLeft;
     private List<Step> smallest = List.of();
 
-    /**
-     * Creates a shrinker with limits on work and time.
-     *
-     * @param failingStep executes steps, and returns the index of the failing one, or {@link #NO_FAILURE}
-     * @param maxSteps the maximum number of steps to execute
-     * @param maxNanos the time limit
-     */
+    /** {@code failingStep} executes steps, and returns the index of the failing one, or {@link #NO_FAILURE}. */
     Shrinker(ToIntFunction<List<Step>> failingStep, long maxSteps, long maxNanos) {
         this.failingStep = failingStep;
         this.stepsLeft = maxSteps;

@@ -84,7 +84,6 @@ final class SnapshotExchange {
         return instance;
     }
 
-    /** Closes the restored instances. */
     void close() {
         List<TestInstance> closing = List.copyOf(open);
         open.clear();

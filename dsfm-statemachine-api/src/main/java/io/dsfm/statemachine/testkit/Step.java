@@ -23,11 +23,7 @@ sealed interface Step {
         static final When NEXT = new When(1, false, 1_000);
     }
 
-    /**
-     * A client's input.
-     *
-     * @param kind the mutation that the kit applied
-     */
+    /** A client's input. */
     record Input(When when, long clientId, byte[] bytes, Mutation kind, String caller) implements Logged {}
 
     /** Fires up to {@code limit} timers that are due. */
@@ -49,7 +45,6 @@ sealed interface Step {
         String variant();
     }
 
-    /** Marks a rollback point. */
     record Mark(String variant) implements Undo {}
 
     /** Executes an entry speculatively, to be rolled back later. */

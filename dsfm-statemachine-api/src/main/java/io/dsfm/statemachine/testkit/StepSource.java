@@ -11,7 +11,6 @@ import java.util.function.Supplier;
  */
 final class StepSource {
 
-    /** The parameters of a run. */
     record Plan(
             List<String> variants,
             Supplier<? extends InputSource> inputs,

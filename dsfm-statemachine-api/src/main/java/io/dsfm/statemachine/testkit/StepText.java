@@ -30,7 +30,6 @@ final class StepText {
         }
     }
 
-    /** Whether a line holds a step, rather than being empty or a comment. */
     static boolean isStep(String line) {
         return !new StepText(line).words.isEmpty();
     }

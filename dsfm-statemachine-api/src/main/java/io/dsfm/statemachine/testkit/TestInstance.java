@@ -35,7 +35,6 @@ final class TestInstance implements AutoCloseable {
     private ByteBuffer view = ByteBuffer.wrap(buffer).asReadOnlyBuffer();
     private long digest;
 
-    /** Creates a new instance in its initial state. */
     TestInstance(Variant variant, int inputOffset) {
         this(variant, variant.name(), false, inputOffset, create(variant));
     }
@@ -61,12 +60,10 @@ final class TestInstance implements AutoCloseable {
         readDigest();
     }
 
-    /** Creates a new instance that is about to be restored. */
     static TestInstance toRestore(Variant variant, String label, int inputOffset) {
         return new TestInstance(variant, label, true, inputOffset, create(variant));
     }
 
-    /** Relabels this instance, which is about to be restored again. */
     TestInstance toRestoreAgain(String newLabel) {
         return new TestInstance(variant, newLabel, true, inputOffset, machine);
     }
@@ -245,7 +242,6 @@ final class TestInstance implements AutoCloseable {
         close(label, machine);
     }
 
-    /** Closes a machine that holds resources. */
     static void close(String label, StateMachine machine) {
         if (machine instanceof AutoCloseable resource) {
             try {

@@ -8,7 +8,6 @@ import java.util.TreeSet;
 /** The scheduled timers, indexed by id and by firing order, as in a node. */
 final class TimerTable {
 
-    /** The next deadline when no timer is scheduled. */
     static final long NO_DEADLINE = Long.MAX_VALUE;
 
     record Timer(long deadlineNanos, long timerId) {}

@@ -46,7 +46,6 @@ record Trace(long[] digests, String failure, String last) {
         return at < 0 ? Shrinker.NO_FAILURE : at;
     }
 
-    /** Notified before and after each step. */
     interface StepListener {
 
         default void before(int step) {}

@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 /**
  * Executes lists of steps on new instances.
  *
- * @param variants the variants under test
  * @param isRejection identifies replies that must leave the state unchanged
  */
 record Trial(List<Variant> variants, Predicate<byte[]> isRejection) {

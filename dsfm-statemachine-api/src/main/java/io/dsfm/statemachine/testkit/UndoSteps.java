@@ -19,7 +19,6 @@ final class UndoSteps {
         this.random = random;
     }
 
-    /** Remembers an input for later speculative execution. */
     void noteInput(byte[] bytes) {
         recent[noted++ % RECENT] = bytes;
         // Wrap the counter without letting the ring look partly empty.

@@ -148,7 +148,6 @@ final class UndoTrack {
         return outputs;
     }
 
-    /** Closes the copy that executes speculative entries, if there is one. */
     void dropCopy() {
         TestInstance dropped = copy;
         copy = null;

@@ -8,7 +8,6 @@ import java.util.List;
  * A variant under test.
  *
  * @param name the name in messages; a single variant runs twice, under two names
- * @param provider creates its instances
  * @param outputBytesMax the output limit for one input
  * @param version the active version of its new instances
  * @param replays the inputs that its instances see as replayed

@@ -24,12 +24,10 @@ public record HistoryEvent(
         long timeNanos,
         @Nullable String error) {
 
-    /** The process number of nemesis events. */
     public static final int NEMESIS = -1;
 
     /** Jepsen's event types. */
     public enum Type {
-        /** The operation was invoked. */
         INVOKE,
         /** The operation took effect between its invocation and this event. */
         OK,

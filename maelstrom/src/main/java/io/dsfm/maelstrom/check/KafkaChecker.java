@@ -40,7 +40,6 @@ final class KafkaChecker {
     /** Polls that returned nothing for a key. */
     private final List<Step> empties = new ArrayList<>();
 
-    /** The final reads of each process. */
     private final Map<Integer, FinalReads> finalReads = new HashMap<>();
 
     /** What the history shows of one key. Except for the first, the maps are by message. */
@@ -57,12 +56,7 @@ final class KafkaChecker {
     /** The messages per key that a process's final polls returned, and the final polls that were empty. */
     private record FinalReads(Map<String, Set<String>> messages, List<Operation> empty) {}
 
-    /**
-     * One step of a poll.
-     *
-     * @param from the expected offset
-     * @param to the returned offset, or {@link #NONE} for an empty poll
-     */
+    /** From the expected offset to the returned one, which is {@link #NONE} for an empty poll. */
     private record Step(Operation poll, String key, long from, long to) {}
 
     /** Call once. */

@@ -31,7 +31,6 @@ final class Linearization {
      *
      * @param value the value read, written or expected
      * @param next the value that a compare-and-set writes
-     * @param start the index of the invocation
      * @param end the index by which it must take effect, or {@link Operation#NEVER} if it is indeterminate
      */
     record Step(Kind kind, int value, int next, long start, long end) {}

@@ -122,7 +122,6 @@ final class RwRegisterChecker {
         return writers.getOrDefault(key, Map.of()).get(value);
     }
 
-    /** Orders the writes of a key by real time. */
     private void orderInTime(String key, Map<String, Operation> written) {
         List<Map.Entry<String, Operation>> done = new ArrayList<>();
         for (Map.Entry<String, Operation> entry : written.entrySet()) {

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
  */
 public record Verdict(Outcome outcome, List<String> findings, boolean isTruncatedTail) {
 
-    /** The maximum number of findings kept. */
     static final int MAX_FINDINGS = 20;
 
     /** Prefixes of the findings that truncation can explain. Phantoms, duplicates and aborted reads are excluded. */
@@ -20,7 +19,6 @@ public record Verdict(Outcome outcome, List<String> findings, boolean isTruncate
             + "|lost|stale|vanished|decreased|out of bounds|not a possible sum|issued twice|committed offset went back"
             + "|two messages at one offset|one message at two offsets|(G0|G1c|G-single|G2)(-realtime)?):? ");
 
-    /** The possible verdicts. */
     public enum Outcome {
         /** The history satisfies the workload's consistency model. */
         VALID,
@@ -30,7 +28,6 @@ public record Verdict(Outcome outcome, List<String> findings, boolean isTruncate
         UNKNOWN
     }
 
-    /** Returns a valid verdict if there are no findings, otherwise an invalid one. */
     static Verdict of(List<String> findings) {
         return new Verdict(
                 findings.isEmpty() ? Outcome.VALID : Outcome.INVALID,
@@ -45,7 +42,7 @@ public record Verdict(Outcome outcome, List<String> findings, boolean isTruncate
     public String summary() {
         return findings.isEmpty() ? "" : findings.size() + " findings, the first: " + findings.get(0);
     }
-    /** Returns an unknown verdict with its reason. */
+
     public static Verdict unknown(String why) {
         return new Verdict(Outcome.UNKNOWN, List.of(why), false);
     }

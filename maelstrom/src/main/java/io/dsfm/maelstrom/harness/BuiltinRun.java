@@ -60,7 +60,6 @@ public final class BuiltinRun {
         this(options, checker, Map.of());
     }
 
-    /** Creates a test with extra environment variables for the nodes. */
     BuiltinRun(RunOptions options, @Nullable Checker checker, Map<String, String> environment) {
         this.options = options;
         this.checker = checker;
@@ -72,11 +71,6 @@ public final class BuiltinRun {
         }
     }
 
-    /**
-     * Runs the test.
-     *
-     * @throws IOException if the run directory cannot be written
-     */
     public RunResult run() throws IOException, InterruptedException {
         Path directory = RunDirectory.create(options);
         HistoryRecorder history = new HistoryRecorder(directory.resolve("history.jsonl"));

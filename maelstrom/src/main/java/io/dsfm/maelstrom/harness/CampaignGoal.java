@@ -6,11 +6,8 @@ import java.util.List;
 /**
  * The number of faults that a campaign must inject.
  *
- * @param kills processes killed
  * @param linkFaults partitions, slow links and flapping links
  * @param diskFaults disk failures, losses and corruptions
- * @param clockJumps clock jumps
- * @param memberChanges membership changes
  */
 record CampaignGoal(int kills, int linkFaults, int diskFaults, int clockJumps, int memberChanges) {
 

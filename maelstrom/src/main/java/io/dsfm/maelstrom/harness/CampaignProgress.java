@@ -55,7 +55,6 @@ final class CampaignProgress {
         return tests == 0 ? goal.of(group) : done + (double) running * done / tests;
     }
 
-    /** Records a finished test. */
     void end(Group group, RunResult result) {
         runningTests.merge(group, -1, Integer::sum);
         ended.merge(group, 1, Integer::sum);

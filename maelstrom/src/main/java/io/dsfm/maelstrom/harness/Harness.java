@@ -171,7 +171,6 @@ public final class Harness implements Callable<Integer> {
         this.out = out;
     }
 
-    /** Runs the command line and exits. */
     public static void main(String[] arguments) {
         System.exit(execute(System.out, arguments));
     }

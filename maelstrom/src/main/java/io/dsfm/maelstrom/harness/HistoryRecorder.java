@@ -65,14 +65,12 @@ final class HistoryRecorder implements AutoCloseable {
         return List.copyOf(events);
     }
 
-    /** The number of invoked operations. */
     synchronized int operations() {
         return (int) events.stream()
                 .filter(event -> event.type() == HistoryEvent.Type.INVOKE)
                 .count();
     }
 
-    /** The number of successful operations per function. */
     synchronized Map<String, Integer> okCounts() {
         return events.stream()
                 .filter(event -> event.type() == HistoryEvent.Type.OK)

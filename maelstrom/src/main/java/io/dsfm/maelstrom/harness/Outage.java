@@ -20,7 +20,6 @@ public record Outage(Duration length, String after) {
     /** Events that accompany other faults. */
     private static final Set<String> NOT_FAULTS = Set.of("snapshot", Nemesis.NO_QUORUM, Nemesis.QUORUM);
 
-    /** No outage. */
     public static final Outage NONE = new Outage(Duration.ZERO, "");
 
     double seconds() {
@@ -32,7 +31,6 @@ public record Outage(Duration length, String after) {
         return length.compareTo(MAX_ACCEPTED) > 0;
     }
 
-    /** The longest outage in the history. */
     static Outage longest(List<HistoryEvent> history) {
         Outage longest = NONE;
         String lastFault = "";

@@ -16,12 +16,10 @@ import java.util.stream.IntStream;
  * @param concurrency the number of clients, 1 to 1000; client i uses node i modulo the node count
  * @param ratePerSecond operations per second across all clients
  * @param timeLimit how long operations and faults run, excluding startup and shutdown
- * @param faults the kinds of fault to inject
  * @param faultInterval the mean duration of a fault, and the mean pause between faults
  * @param release the nodes' release level: {@code committed}, {@code covered} or {@code local}
  * @param seed the seed for all randomness in the harness
  * @param minimumOk the successful operations required per function; with fewer, the test is vacuous
- * @param binary the node executable
  * @param store the parent of the run directory
  */
 public record RunOptions(
@@ -39,13 +37,10 @@ public record RunOptions(
         Path binary,
         Path store) {
 
-    /** The accepted release levels. */
     public static final List<String> RELEASE_LEVELS = List.of("committed", "covered", "local");
 
-    /** The default for {@link #minimumOk}. */
     public static final int DEFAULT_MINIMUM_OK = 5;
 
-    /** Validates the ranges. */
     public RunOptions {
         require(Workloads.NAMES.contains(workload), "workload", workload, String.join(", ", Workloads.NAMES));
         require(nodeCount >= 1 && nodeCount <= 9, "node-count", nodeCount, "1 to 9");
@@ -69,7 +64,6 @@ public record RunOptions(
         return IntStream.range(0, nodeCount).mapToObj(i -> "n" + i).toList();
     }
 
-    /** A one-line description. */
     public String summary() {
         return String.format(
                 Locale.ROOT,

@@ -71,7 +71,6 @@ final class RunReports {
         return counts;
     }
 
-    /** Writes a run's report files into its directory. */
     static void writePage(RunResult result, List<String> findings, List<HistoryEvent> history) throws IOException {
         RunOptions options = result.options();
         Map<String, String> settings = new LinkedHashMap<>();

@@ -9,14 +9,11 @@ import java.util.Map;
 /**
  * The result of one test.
  *
- * @param explanation a human-readable line
  * @param directory holds the options, history and logs
  * @param okCounts successful operations per function
  * @param operations the number of invoked operations
- * @param faults injected faults per kind
  * @param killed the number of processes killed
  * @param outage the longest outage with a quorum available
- * @param messages the network's counters
  * @param isTruncatedTail whether log truncation after results were released could explain every anomaly
  */
 public record RunResult(
@@ -38,7 +35,6 @@ public record RunResult(
      */
     private static final String STATELESS = "echo";
 
-    /** The possible outcomes of a run. */
     public enum Outcome {
         /** The history is valid, and enough operations succeeded. */
         VALID,
@@ -78,7 +74,6 @@ public record RunResult(
                         || options.faults().stream().anyMatch(fault -> fault != FaultKind.CLOCK));
     }
 
-    /** The outcome as shown in reports. */
     public String verdict() {
         return isRefutedAsDocumented() ? "refuted, as documented" : outcome.label();
     }

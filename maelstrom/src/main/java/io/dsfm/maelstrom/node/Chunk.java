@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
  * A segment of a tunnelled connection. The big-endian encoding is flags (1 byte), stream (8), number (8) and payload.
  *
  * @param isFromEntrance true from client to node, false from node to client
- * @param isLast whether the connection closes after this chunk
  * @param stream the connection id, higher than any id from an earlier process of the client's node
  * @param number the sequence number in this direction, from 0
  * @param bytes the payload, which must not be modified
@@ -23,11 +22,6 @@ record Chunk(boolean isFromEntrance, boolean isLast, long stream, long number, b
         return encoded.putLong(stream).putLong(number).put(bytes).array();
     }
 
-    /**
-     * Decodes a chunk.
-     *
-     * @throws IllegalArgumentException if the array is shorter than the header
-     */
     static Chunk decode(byte[] encoded) {
         if (encoded.length < HEAD_BYTES) {
             throw new IllegalArgumentException("chunk too short: sizeBytes=" + encoded.length);

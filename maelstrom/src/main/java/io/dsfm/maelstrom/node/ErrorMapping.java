@@ -17,7 +17,6 @@ final class ErrorMapping {
 
     private ErrorMapping() {}
 
-    /** The error for a failed update. */
     static ErrorCode ofUpdate(Throwable failure) {
         Throwable cause = cause(failure);
         return cause instanceof RefusedException || cause instanceof NotExecutedException

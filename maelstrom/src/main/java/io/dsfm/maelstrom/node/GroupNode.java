@@ -163,7 +163,6 @@ final class GroupNode implements AutoCloseable {
         return admin;
     }
 
-    /** Sets the skew of the node's wall clock. */
     void setClock(long offsetMillis) {
         clockOffsetMillis = offsetMillis;
     }
@@ -172,12 +171,10 @@ final class GroupNode implements AutoCloseable {
         return Surroundings.machineNanos() + clockOffsetMillis * 1_000_000;
     }
 
-    /** Whether this node is the leader and ready to serve. */
     boolean isLeaderReady() {
         return node.isLeaderReady();
     }
 
-    /** Whether this node considers itself eligible for election. */
     boolean isFitToLead() {
         return node.isFitToLead();
     }
@@ -206,7 +203,6 @@ final class GroupNode implements AutoCloseable {
         node.close();
     }
 
-    /** Routes peer messages to the tunnels or the peer network. */
     private final class Router implements PeerRpc.Receiver {
         @Override
         public CompletableFuture<byte[]> onAsk(String from, String method, byte[] data) {

@@ -71,7 +71,6 @@ final class GroupSession implements RequestHandler.Group, AutoCloseable {
                 .thenApply(result -> result.reply());
     }
 
-    /** Runs a linearizable query. */
     @Override
     public CompletableFuture<byte[]> query(byte[] query, Duration deadline) {
         return client().query(query, deadline);

@@ -104,10 +104,8 @@ enum Layer {
 
     abstract List<StateMachineProvider> providers();
 
-    /** Encodes an input or a query. */
     abstract byte[] encode(List<Step> steps) throws RequestException;
 
-    /** Whether the store rejected the input. */
     boolean isRejection(byte[] reply) {
         try {
             decode(reply);

@@ -94,7 +94,6 @@ final class MaelstromNetwork implements PeerNetwork {
         return started.onAsk(from, message.get(), data);
     }
 
-    /** Handles a peer's one-way message. */
     void onTell(String from, String method, byte[] data) {
         PeerReceiver started = receiver;
         if (started != null) {

@@ -39,7 +39,6 @@ public final class MaelstromNode implements AutoCloseable {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 2;
     private static final int EXIT_NOT_RESTORED = 3;
-    /** The timeout for a graceful shutdown. */
     private static final long CLOSE_MILLIS = 5_000;
 
     private final NodeOptions options;

@@ -69,11 +69,6 @@ record NodeOptions(
     private static final Duration SHORT_DEADLINE = Duration.ofMillis(750);
     private static final Duration DEADLINE = Duration.ofMillis(3_500);
 
-    /**
-     * Reads the settings from environment variables.
-     *
-     * @throws IllegalArgumentException if a value is invalid
-     */
     static NodeOptions of(Map<String, String> environment) {
         Reader reader = new Reader(environment);
         Layer layer = reader.choice("DSFM_LAYER", "spi", "service").equals("spi") ? Layer.SPI : Layer.SERVICE;
@@ -115,7 +110,6 @@ record NodeOptions(
                 reader.flag("DSFM_JOIN"));
     }
 
-    /** The providers of the layer's variants. */
     List<StateMachineProvider> providers() {
         return layer.providers().stream()
                 .<StateMachineProvider>map(

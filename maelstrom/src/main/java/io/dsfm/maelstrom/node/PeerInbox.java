@@ -50,7 +50,6 @@ final class PeerInbox implements AutoCloseable {
         executor.execute(task);
     }
 
-    /** Enqueues a request or one-way message. */
     void onMessage(Message message) {
         execute(() -> {
             long sendersRun = message.body().path("run").longValue();

@@ -45,11 +45,9 @@ final class PeerRpc implements AutoCloseable {
         /** Handles a request. If the future fails, its error message is sent as the response. */
         CompletableFuture<byte[]> onAsk(String from, String method, byte[] data);
 
-        /** Handles a one-way message. */
         void onTell(String from, String method, byte[] data);
     }
 
-    /** The last sequence number and the pending requests for one peer. */
     private static final class Outbound {
         private long last;
         private final Map<Long, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
@@ -108,7 +106,6 @@ final class PeerRpc implements AutoCloseable {
         return answer;
     }
 
-    /** Fails the pending requests to a node. */
     void failPending(String node) {
         Outbound peer = outbound.get(node);
         if (peer != null) {
@@ -116,7 +113,6 @@ final class PeerRpc implements AutoCloseable {
         }
     }
 
-    /** Sends a one-way message. */
     void tell(String node, String method, byte[] data) {
         Outbound peer = outbound.get(node);
         if (peer == null || isClosed) {
@@ -138,7 +134,6 @@ final class PeerRpc implements AutoCloseable {
         }
     }
 
-    /** Whether a message has one of this class's three types. */
     static boolean handles(Message message) {
         String type = message.type();
         return type.equals(ASK) || type.equals(TELL) || type.equals(ANSWER);

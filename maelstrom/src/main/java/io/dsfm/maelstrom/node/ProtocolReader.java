@@ -23,7 +23,6 @@ record ProtocolReader(InputStream in, Consumer<Message> receiver) {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolReader.class);
     private static final int MAX_LOGGED_CHARS = 200;
 
-    /** Reads until the end of input. */
     void run() {
         BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8), 1 << 16);
         try {

@@ -52,12 +52,9 @@ final class RequestHandler {
 
     private record RequestId(String client, long id) {}
 
-    /** A request in flight. */
     private record Call(RequestId requestId, long readNanos, Duration deadline) {}
 
-    /** The operations of {@link GroupSession} that this class uses. */
     interface Group {
-        /** Executes an input and returns its reply. */
         CompletableFuture<byte[]> submit(byte[] input, Duration deadline);
 
         /** Runs a linearizable query and returns its result. */

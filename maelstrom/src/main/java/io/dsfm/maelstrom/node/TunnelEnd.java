@@ -47,12 +47,7 @@ final class TunnelEnd extends SimpleChannelInboundHandler<ByteBuf> {
     private long unackedBytes;
     private boolean isClosed;
 
-    /**
-     * Creates one end of a connection.
-     *
-     * @param isEntrance true at the client's end, false at the node's end
-     * @param onClosed called when the connection closes
-     */
+    /** The entrance is the client's end, and the exit the node's. */
     TunnelEnd(Tunnels tunnels, String peer, long stream, boolean isEntrance, Runnable onClosed) {
         this.tunnels = tunnels;
         this.peer = peer;
@@ -127,7 +122,6 @@ final class TunnelEnd extends SimpleChannelInboundHandler<ByteBuf> {
         return peer;
     }
 
-    /** Handles a chunk from the other end. */
     void onChunk(Chunk chunk) {
         if (chunk.number() >= expected && early.size() < MAX_EARLY_CHUNKS) {
             early.put(chunk.number(), chunk);

@@ -124,7 +124,6 @@ final class Tunnels implements AutoCloseable {
         return eventLoop;
     }
 
-    /** Handles a chunk from a peer. */
     CompletableFuture<byte[]> onChunk(String from, byte[] data) {
         Chunk chunk = Chunk.decode(data);
         CompletableFuture<byte[]> answer = new CompletableFuture<>();

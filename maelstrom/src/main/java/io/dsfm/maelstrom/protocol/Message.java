@@ -31,7 +31,6 @@ public record Message(String source, String destination, ObjectNode body) {
 
     private static final Set<String> KEYS = Set.of("id", "src", "dest", "body");
 
-    /** Creates a body of the given type. */
     public static ObjectNode newBody(String type) {
         return JSON.createObjectNode().put("type", type);
     }

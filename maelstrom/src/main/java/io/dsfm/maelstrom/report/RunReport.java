@@ -22,10 +22,7 @@ import java.util.stream.Stream;
  * The report files of one run: {@code history.edn}, {@code latency.svg}, {@code availability.svg}, {@code timeline.html}, and
  * {@code report.html}, which summarizes the run and links to the other files.
  *
- * @param title a one-line description of the run
- * @param isExpected whether the verdict is the expected one
  * @param faults the number of injected faults, by kind
- * @param findings the anomalies that the checker found
  * @param clients the number of concurrent clients
  */
 public record RunReport(
@@ -38,7 +35,6 @@ public record RunReport(
         int clients,
         List<HistoryEvent> history) {
 
-    /** Writes the files into the run's directory. */
     public void write(Path directory) throws IOException {
         Plot latency = Plots.latency(history);
         Plot availability = Plots.availability(history);

@@ -67,7 +67,6 @@ final class Json {
         return space.key(text);
     }
 
-    /** Parses a stored value. */
     static JsonNode value(byte[] bytes) {
         try {
             return Message.JSON.readTree(new String(bytes, StandardCharsets.UTF_8));
@@ -98,7 +97,6 @@ final class Json {
         return new RequestException(ErrorCode.MALFORMED_REQUEST, what);
     }
 
-    /** The error for an unsupported request type. */
     static RequestException unknown(String type) {
         return new RequestException(ErrorCode.NOT_SUPPORTED, "unsupported request: type=" + type);
     }

@@ -31,12 +31,7 @@ public sealed interface Request {
 
     /** Builds the reply body from the steps' results. */
     interface Answer {
-        /**
-         * Returns the body, including its type.
-         *
-         * @param results one result per step
-         * @throws RequestException to reply with an error
-         */
+        /** Takes one result per step, and returns the body with its type, or throws to reply with an error. */
         ObjectNode reply(List<Result> results) throws RequestException;
     }
 }

@@ -18,12 +18,10 @@ abstract class Workload {
         this.types = Set.of(types);
     }
 
-    /** The workload's name in Maelstrom. */
     final String name() {
         return name;
     }
 
-    /** The request types that the workload handles. */
     final Set<String> types() {
         return types;
     }
@@ -33,10 +31,6 @@ abstract class Workload {
         return true;
     }
 
-    /**
-     * Translates a request whose type is one of {@link #types}.
-     *
-     * @throws RequestException if the body is malformed
-     */
+    /** Translates a request whose type is one of {@link #types}. */
     abstract Request parse(String type, ObjectNode body) throws RequestException;
 }

@@ -37,12 +37,7 @@ public final class WorkloadRouter {
     /** The configured or inferred workload, or null. */
     private @Nullable Workload known;
 
-    /**
-     * Creates a router.
-     *
-     * @param configured the workload's name, or empty to infer it
-     * @throws IllegalArgumentException if the name is unknown
-     */
+    /** If no workload is configured, the name is empty. */
     public WorkloadRouter(String configured) {
         require(configured);
         known = ALL.stream()
@@ -60,16 +55,10 @@ public final class WorkloadRouter {
         }
     }
 
-    /** The name of the configured or inferred workload. */
     public Optional<String> known() {
         return Optional.ofNullable(known).map(Workload::name);
     }
 
-    /**
-     * Translates a request.
-     *
-     * @throws RequestException if the request is unsupported or malformed
-     */
     public Request parse(String type, ObjectNode body) throws RequestException {
         Workload configured = known;
         if (configured != null && configured.types().contains(type) && configured.accepts(body)) {

@@ -30,9 +30,7 @@ public final class DiskControl {
 
     private DiskControl() {}
 
-    /** The injectable faults. */
     public enum Fault {
-        /** No fault. */
         NONE(0),
         /** Writes that need a new block fail. */
         FULL(1),

@@ -39,7 +39,6 @@ public final class SyncJournal {
         journal = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    /** Replaces {@link FileChannel#open(Path, OpenOption...)}. */
     public static FileChannel open(Path path, OpenOption... options) throws IOException {
         boolean isNew = !Files.exists(path);
         FileChannel channel = FileChannel.open(path, options);
@@ -52,12 +51,10 @@ public final class SyncJournal {
         return channel;
     }
 
-    /** Replaces {@link FileChannel#write(ByteBuffer)}. */
     public static int write(FileChannel channel, ByteBuffer bytes) throws IOException {
         return write(channel, bytes, channel.position(), channel::write);
     }
 
-    /** Replaces {@link FileChannel#write(ByteBuffer, long)}. */
     public static int write(FileChannel channel, ByteBuffer bytes, long position) throws IOException {
         return write(channel, bytes, position, piece -> channel.write(piece, position));
     }
@@ -81,12 +78,10 @@ public final class SyncJournal {
         throw DiskControl.failure("No space left on device");
     }
 
-    /** Replaces {@link Channels#newOutputStream(WritableByteChannel)}. */
     public static OutputStream newOutputStream(WritableByteChannel channel) {
         return channel instanceof FileChannel file ? new DiskOutputStream(file) : Channels.newOutputStream(channel);
     }
 
-    /** Replaces {@link FileChannel#force(boolean)}. */
     public static void force(FileChannel channel, boolean withMetadata) throws IOException {
         DiskControl.beforeForce();
         // Read these first: the fsync may not cover concurrent writes.

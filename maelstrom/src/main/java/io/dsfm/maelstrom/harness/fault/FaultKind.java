@@ -77,11 +77,7 @@ public enum FaultKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /**
-     * Parses a list such as {@code kill,partition}, or {@code none}.
-     *
-     * @throws IllegalArgumentException if a name is unknown
-     */
+    /** Parses a list such as {@code kill,partition}, or {@code none}. */
     public static List<FaultKind> parseAll(String text) {
         if (text.isEmpty() || text.equals("none")) {
             return List.of();

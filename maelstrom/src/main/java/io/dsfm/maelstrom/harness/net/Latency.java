@@ -5,7 +5,6 @@ import java.util.Random;
 /** The latency distribution of messages between nodes. */
 public record Latency(Shape shape, double meanMillis) {
 
-    /** No delay at all. */
     public static final Latency NONE = new Latency(Shape.CONSTANT, 0);
 
     /** Caps the exponential distribution at this multiple of the mean, so that tests terminate. */
@@ -23,7 +22,6 @@ public record Latency(Shape shape, double meanMillis) {
         EXPONENTIAL
     }
 
-    /** Validates the mean. */
     public Latency {
         if (!(meanMillis >= 0 && meanMillis <= 60_000)) {
             throw new IllegalArgumentException("invalid latency: meanMillis=" + meanMillis + ", accepted: 0 to 60000");

@@ -122,7 +122,7 @@ public final class Network implements AutoCloseable {
     private boolean isPartitionActive() {
         return flapNanos == 0 || (System.nanoTime() - partitionedNanos) / flapNanos % 2 == 0;
     }
-    /** Replaces the current set of slow links. */
+
     public synchronized void slow(SlowLinks next) {
         slowLinks = next;
     }
@@ -242,7 +242,7 @@ public final class Network implements AutoCloseable {
     public synchronized @Nullable String firstLate() {
         return firstLate;
     }
-    /** The message counters so far. */
+
     public synchronized NetworkCounts counts() {
         return new NetworkCounts(delivered, lost, repeated, cut, undeliverable, overflowed, late);
     }

@@ -3,7 +3,6 @@ package io.dsfm.maelstrom.harness.net;
 /**
  * The background behaviour of links between nodes. Probabilities range from 0 to 1.
  *
- * @param loss the probability that a message is lost
  * @param duplication the probability that a message is delivered twice
  * @param reordering the probability that {@link LinkSimulator} holds a message back, so that later ones overtake it
  */
@@ -12,7 +11,6 @@ public record NetworkOptions(Latency latency, double loss, double duplication, d
     /** No latency, loss, duplication or reordering. */
     public static final NetworkOptions PERFECT = new NetworkOptions(Latency.NONE, 0, 0, 0);
 
-    /** Validates the probabilities. */
     public NetworkOptions {
         requireProbability("loss", loss);
         requireProbability("duplication", duplication);

@@ -15,13 +15,10 @@ import java.util.Set;
  */
 public record Partition(String description, Set<Link> cut) {
 
-    /** No partition. */
     public static final Partition NONE = new Partition("none", Set.of());
 
-    /** A directed link between two nodes. */
     public record Link(String source, String destination) {}
 
-    /** The shapes of partitions. */
     public enum Shape {
         /** A minority cut off from the majority. */
         HALVES,
@@ -35,7 +32,6 @@ public record Partition(String description, Set<Link> cut) {
         ONE_WAY
     }
 
-    /** Copies the set. */
     public Partition {
         cut = Collections.unmodifiableSet(new LinkedHashSet<>(cut));
     }

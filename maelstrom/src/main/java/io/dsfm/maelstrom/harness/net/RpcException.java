@@ -14,7 +14,6 @@ public final class RpcException extends Exception {
         this.code = code;
     }
 
-    /** The Maelstrom error code. */
     public int code() {
         return code;
     }

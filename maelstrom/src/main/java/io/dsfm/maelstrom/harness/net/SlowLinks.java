@@ -5,7 +5,6 @@ import java.util.concurrent.TimeUnit;
 /** Extra latency on all links to and from one node. */
 public record SlowLinks(String node, long millis) {
 
-    /** No slow links. */
     public static final SlowLinks NONE = new SlowLinks("", 0);
 
     long delayNanos(String source, String destination) {

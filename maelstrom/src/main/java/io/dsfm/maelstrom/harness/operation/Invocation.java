@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 /**
  * An operation that a client is about to invoke.
  *
- * @param function the function name in the history
  * @param value the argument, in the history's format
  * @param hasEffect false for reads, which count as definite failures after any error
  * @param isFinal whether it runs after all faults were healed

@@ -7,11 +7,7 @@ import io.dsfm.maelstrom.harness.net.RpcException;
 import java.time.Duration;
 import java.util.Set;
 
-/**
- * Sends a client's requests to the node that the client is bound to.
- *
- * @param timeout the timeout per request
- */
+/** Sends a client's requests to the node that the client is bound to. */
 public record NodeRpc(RpcClient client, String node, Duration timeout) {
 
     ObjectNode ask(ObjectNode body, String... replyKeys) throws RpcException, InterruptedException {

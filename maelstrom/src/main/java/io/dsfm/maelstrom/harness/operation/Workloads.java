@@ -21,11 +21,6 @@ public final class Workloads {
 
     private Workloads() {}
 
-    /**
-     * Creates a workload whose operations are determined by {@code seed}.
-     *
-     * @throws IllegalArgumentException if the name is unknown
-     */
     public static Workload create(String name, long seed, int nodes, int concurrency) {
         Random random = new Random(seed);
         return switch (name) {

@@ -9,7 +9,6 @@ import java.util.Map;
  * The node processes of one run.
  *
  * @param command starts a node; must {@code exec} it, so that signals reach the node itself
- * @param nodes the node ids
  * @param environment extra environment variables for every node
  * @param directory the run directory, which receives a log per node and a {@code data/<node>} directory per node
  * @param startTimeout how long a node may take to answer {@code init}
@@ -23,7 +22,6 @@ public record ClusterOptions(
         Duration startTimeout,
         boolean hasAgent) {
 
-    /** Copies the collections. */
     public ClusterOptions {
         command = List.copyOf(command);
         nodes = List.copyOf(nodes);

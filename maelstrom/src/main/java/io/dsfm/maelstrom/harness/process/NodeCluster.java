@@ -74,7 +74,6 @@ public final class NodeCluster implements AutoCloseable {
         }
     }
 
-    /** Starts all nodes in parallel, and waits until each has answered {@code init}. */
     public void startAll() throws IOException, InterruptedException {
         forAll(options.nodes(), this::start);
     }
@@ -213,7 +212,6 @@ public final class NodeCluster implements AutoCloseable {
         return exited;
     }
 
-    /** The number of processes killed so far. */
     public int killed() {
         return killed.get();
     }

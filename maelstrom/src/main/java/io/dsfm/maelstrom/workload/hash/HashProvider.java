@@ -6,7 +6,6 @@ import io.dsfm.statemachine.StateMachine;
 /** Provides the variant that uses hash maps. */
 public final class HashProvider extends StoreApplication {
 
-    /** The name of the variant. */
     public static final String VARIANT = "hash";
 
     @Override

@@ -20,7 +20,6 @@ final class UndoLog {
 
     private record Mark(long point, long offset) {}
 
-    /** Records how to undo a change. */
     void onChange(Runnable undo) {
         if (!marks.isEmpty()) {
             undos.addLast(undo);

@@ -11,10 +11,8 @@ import java.util.Arrays;
  */
 public record Key(int space, byte[] name) implements Comparable<Key> {
 
-    /** The maximum name length. */
     public static final int NAME_BYTES = 1_024;
 
-    /** Validates the ranges. */
     public Key {
         if (space < 0 || space > 255 || name.length > NAME_BYTES) {
             throw new IllegalArgumentException("invalid key: space=" + space + ", nameBytes=" + name.length
@@ -22,12 +20,10 @@ public record Key(int space, byte[] name) implements Comparable<Key> {
         }
     }
 
-    /** Creates a key with a UTF-8 name. */
     public static Key of(int space, String name) {
         return new Key(space, name.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The name as text. */
     public String text() {
         return new String(name, StandardCharsets.UTF_8);
     }

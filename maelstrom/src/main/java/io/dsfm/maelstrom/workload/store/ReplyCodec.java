@@ -22,24 +22,17 @@ public final class ReplyCodec {
 
     private ReplyCodec() {}
 
-    /**
-     * A decoded reply.
-     *
-     * @param results one result per step, or empty unless the status is OK
-     */
+    /** Has one result per step, or none unless the status is OK. */
     public record Reply(Status status, List<Result> results) {
-        /** Copies the list. */
         public Reply {
             results = List.copyOf(results);
         }
     }
 
-    /** Encodes a rejection. */
     public static byte[] refusal(Status status) {
         return new byte[] {(byte) status.code()};
     }
 
-    /** Encodes a successful reply. */
     public static byte[] encode(List<Result> results) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {

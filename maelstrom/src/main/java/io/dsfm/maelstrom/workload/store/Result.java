@@ -5,7 +5,6 @@ import java.util.List;
 /** The result of one step. */
 public sealed interface Result {
 
-    /** The step has no result. */
     record None() implements Result {}
 
     /** The register or number does not exist. */
@@ -19,15 +18,12 @@ public sealed interface Result {
 
     /** List items or register names. */
     record Sequence(List<byte[]> items) implements Result {
-        /** Copies the list. */
         public Sequence {
             items = List.copyOf(items);
         }
     }
 
-    /** The shared instance of {@link None}. */
     Result NONE = new None();
 
-    /** The shared instance of {@link Absent}. */
     Result ABSENT = new Absent();
 }

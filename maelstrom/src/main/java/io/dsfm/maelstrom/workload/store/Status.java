@@ -19,7 +19,6 @@ public enum Status {
         this.code = code;
     }
 
-    /** The code on the wire. */
     public int code() {
         return code;
     }

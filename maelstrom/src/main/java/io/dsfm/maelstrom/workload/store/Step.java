@@ -6,10 +6,8 @@ package io.dsfm.maelstrom.workload.store;
  */
 public sealed interface Step {
 
-    /** The key that the step accesses. */
     Key key();
 
-    /** Whether the step is read-only. */
     default boolean isReading() {
         return this instanceof Get || this instanceof Items || this instanceof Total || this instanceof Names;
     }

@@ -38,7 +38,6 @@ public final class StepCodec {
 
     private StepCodec() {}
 
-    /** Encodes an input or query. */
     public static byte[] encode(List<Step> steps) {
         if (steps.isEmpty() || steps.size() > STEPS) {
             throw new IllegalArgumentException("steps=" + steps.size() + ", accepted: 1 to " + STEPS);

@@ -5,7 +5,6 @@ import io.dsfm.statemachine.StateMachineProvider;
 /** The application name and the limits that all variants share. */
 public abstract class StoreApplication implements StateMachineProvider {
 
-    /** The name of the application. */
     public static final String NAME = "maelstrom-store";
 
     /**

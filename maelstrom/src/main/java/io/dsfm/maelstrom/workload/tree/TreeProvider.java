@@ -6,7 +6,6 @@ import io.dsfm.statemachine.StateMachine;
 /** Provides the variant that uses persistent maps. */
 public final class TreeProvider extends StoreApplication {
 
-    /** The name of the variant. */
     public static final String VARIANT = "tree";
 
     @Override
