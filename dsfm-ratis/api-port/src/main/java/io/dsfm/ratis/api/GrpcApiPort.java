@@ -6,6 +6,7 @@ import io.dsfm.ratis.api.grpc.GrpcServices;
 import io.dsfm.ratis.api.grpc.TokenInterceptor;
 import io.dsfm.ratis.api.method.MethodTable;
 import io.dsfm.ratis.api.token.TokenAuthenticator;
+import io.dsfm.ratis.api.transport.Limits;
 import io.dsfm.ratis.api.transport.Listener;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.Api;
@@ -14,14 +15,17 @@ import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.metrics.NodeMetric;
 import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.node.api.ApiPort;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.SharedLoops;
 import io.dsfm.ratis.wire.Transport;
 import io.grpc.ServerBuilder;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,8 +69,11 @@ final class GrpcApiPort implements ApiPort {
         host.metrics().registerGauge(NodeMetric.API_SUBSCRIBERS.source(), services::subscribers);
         Tokens accepted = host.config().network().tokens();
         tokens = accepted == null ? null : new TokenAuthenticator(accepted, host.callers());
+        var address = new InetSocketAddress(api.address().host(), api.address().port());
+        Limits limits = Limits.of(api, host.config().limits());
+        UnaryOperator<Caller> policy = host.callers()::ofConnection;
         try {
-            listener = Listener.start(host, methods, admission, tokens, this::addServices);
+            listener = new Listener(address, host.tls(), policy, tokens, limits, methods, admission, this::addServices);
         } catch (IOException | RuntimeException e) {
             closeTokens();
             throw e;

@@ -46,10 +46,11 @@ public final class Admission {
                     Status.Code.RESOURCE_EXHAUSTED,
                     "too many calls in flight on this node, retry with backoff: api.max-calls=" + callsMax);
         }
-        if (!permit.tryReserve(sizeBytes)) {
-            try (permit) {
-                throw permit.tooManyBytes(sizeBytes);
-            }
+        try {
+            permit.reserve(sizeBytes);
+        } catch (Refusal e) {
+            permit.close();
+            throw e;
         }
         return permit;
     }
@@ -72,16 +73,18 @@ public final class Admission {
             return true;
         }
 
-        /** Returns the refusal of a call for which {@link #tryReserve} returned false. Call it before {@link #close}. */
-        public synchronized Refusal tooManyBytes(int sizeBytes) {
+        /** Like {@link #tryReserve}, but refuses the call. */
+        public synchronized void reserve(int sizeBytes) throws Refusal {
             if (reservedBytes + sizeBytes > bytesMax) {
-                return Refusal.tooLarge("request too large: at least " + (reservedBytes + sizeBytes)
+                throw Refusal.tooLarge("request too large: at least " + (reservedBytes + sizeBytes)
                         + " bytes, accepted: up to api.max-bytes=" + bytesMax);
             }
-            return new Refusal(
-                    Status.Code.RESOURCE_EXHAUSTED,
-                    "the requests in flight on this node use too much memory, retry with backoff: limitBytes="
-                            + bytesMax);
+            if (!tryReserve(sizeBytes)) {
+                throw new Refusal(
+                        Status.Code.RESOURCE_EXHAUSTED,
+                        "the requests in flight on this node use too much memory, retry with backoff: limitBytes="
+                                + bytesMax);
+            }
         }
 
         /** Returns the call and its memory to the budget. Idempotent. */

@@ -2,18 +2,27 @@ package io.dsfm.ratis.api.call;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dsfm.service.text.JsonMessages;
+import io.grpc.Status.Code;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A method with one request and one response.
  *
  * <p>Threading: thread-safe.
  */
-public interface UnaryMethod {
+public record UnaryMethod(MethodDescriptor descriptor, JsonMessages json, Body body) {
+    private static final Logger LOG = LoggerFactory.getLogger(UnaryMethod.class);
 
-    MethodDescriptor descriptor();
+    /** Whatever this throws becomes an answer, so that the call's permit is always released. */
+    public interface Body {
+        CompletableFuture<Answer> run(byte[] request, CallOptions options) throws Refusal;
+    }
 
-    JsonMessages json();
+    public UnaryMethod(MethodDescriptor descriptor, Body body) {
+        this(descriptor, new JsonMessages(descriptor.getFile()), body);
+    }
 
     /**
      * Checks the caller's rights and the request's size and nesting, and then runs the call. Never blocks.
@@ -24,5 +33,15 @@ public interface UnaryMethod {
      *
      * @param request the request in Protobuf's binary encoding; it is not copied
      */
-    CompletableFuture<Answer> call(byte[] request, CallOptions options);
+    public CompletableFuture<Answer> call(byte[] request, CallOptions options) {
+        try {
+            return body.run(request, options);
+        } catch (Refusal refusal) {
+            return CompletableFuture.completedFuture(refusal.answer());
+        } catch (RuntimeException e) {
+            LOG.warn("a call on the API port failed: method={}", descriptor.getFullName(), e);
+            return CompletableFuture.completedFuture(
+                    Answer.unknown(Code.INTERNAL, "the API port failed, see the node's log: " + e));
+        }
+    }
 }

@@ -6,9 +6,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 
 /** A call that can be ended without its handler knowing. Whatever the handler sends afterwards is dropped. */
-class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements OpenStreams.Stream {
-
-    private boolean isEnded;
+class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    boolean isEnded;
 
     EndableCall(ServerCall<Q, R> call) {
         super(call);
@@ -31,21 +30,20 @@ class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements Open
     @Override
     public void close(Status status, Metadata trailers) {
         if (!isEnded) {
-            isEnded = true;
+            onClosed();
             super.close(status, trailers);
         }
     }
 
-    @Override
-    public void pump() {}
+    /** Sends what the caller has room for. Called when that may have changed, and at every tick. */
+    void pump() {}
 
-    @Override
-    public void end(Status status) {
+    void end(Status status) {
         close(status, new Metadata());
     }
 
-    @Override
-    public void onClosed() {
+    /** The call is over, so nothing more may be sent. */
+    void onClosed() {
         isEnded = true;
     }
 }

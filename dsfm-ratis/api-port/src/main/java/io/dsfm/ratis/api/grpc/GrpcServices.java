@@ -15,10 +15,13 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerBuilder;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +57,11 @@ public final class GrpcServices extends HandlerRegistry {
         this.watches = new OpenStreams("health watches", 2 * host.api().maxConnections());
     }
 
+    @SuppressWarnings("deprecation") // many clients still speak only v1alpha
     public void addTo(ServerBuilder<?> server) {
-        server.addServices(Reflection.services(reflections));
+        // Interactive tools keep a reflection call open.
+        server.addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), reflections));
+        server.addService(ServerInterceptors.intercept(ProtoReflectionService.newInstance(), reflections));
         server.fallbackHandlerRegistry(this);
     }
 
@@ -103,7 +109,7 @@ public final class GrpcServices extends HandlerRegistry {
         List.of(watches, subscribers, reflections).forEach(OpenStreams::drain);
     }
 
-    private OpenStreams.Stream subscribe(ServerCall<byte[], byte[]> call, byte[] request) throws Refusal {
+    private ResultFeed subscribe(ServerCall<byte[], byte[]> call, byte[] request) throws Refusal {
         Checks.requireRight(host, UnaryHandler.caller(call), Right.FOLLOW);
         Selection selection =
                 Selection.of(Checks.parse(SubscribeRequest.getDefaultInstance(), request), methods.schema());

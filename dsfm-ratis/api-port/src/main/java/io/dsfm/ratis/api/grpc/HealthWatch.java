@@ -32,7 +32,7 @@ final class HealthWatch extends EndableCall<byte[], byte[]> {
     }
 
     @Override
-    public void pump() {
+    void pump() {
         if (!isReady()) {
             return;
         }
@@ -44,7 +44,7 @@ final class HealthWatch extends EndableCall<byte[], byte[]> {
     }
 
     @Override
-    public void end(Status status) {
+    void end(Status status) {
         pump();
         super.end(status);
     }

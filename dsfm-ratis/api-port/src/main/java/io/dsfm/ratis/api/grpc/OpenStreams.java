@@ -2,13 +2,15 @@ package io.dsfm.ratis.api.grpc;
 
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.Refusal;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,23 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the port's event loop, except for {@link #count}.
  */
-final class OpenStreams {
-
-    /** A call that sends responses until it is ended. */
-    interface Stream {
-
-        /** Sends what the caller has room for. Called when that may have changed, and at every tick. */
-        void pump();
-
-        /** Ends the call with this status, unless it is already over. */
-        void end(Status status);
-
-        /** The call is over, so nothing more may be sent. */
-        void onClosed();
-    }
+final class OpenStreams implements ServerInterceptor {
 
     interface Opener {
-        Stream open(ServerCall<byte[], byte[]> call, byte[] request) throws Refusal;
+        EndableCall<?, ?> open(ServerCall<byte[], byte[]> call, byte[] request) throws Refusal;
     }
 
     private static final Status SHUTTING_DOWN =
@@ -41,8 +30,7 @@ final class OpenStreams {
 
     private final String kind;
     private final int limit;
-    private final Set<Stream> streams = new HashSet<>();
-    private volatile int count;
+    private final Set<EndableCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
     private boolean isDraining;
 
     /** Creates an empty set; {@code kind} names its streams in messages. */
@@ -52,10 +40,10 @@ final class OpenStreams {
     }
 
     int count() {
-        return count;
+        return streams.size();
     }
 
-    void requireRoom() throws Refusal {
+    private void requireRoom() throws Refusal {
         if (isDraining) {
             throw new Refusal(SHUTTING_DOWN.getCode(), String.valueOf(SHUTTING_DOWN.getDescription()));
         }
@@ -65,19 +53,13 @@ final class OpenStreams {
         }
     }
 
-    void add(Stream stream) {
-        streams.add(stream);
-        count = streams.size();
-    }
-
-    void remove(Stream stream) {
+    private void remove(EndableCall<?, ?> stream) {
         streams.remove(stream);
-        count = streams.size();
         stream.onClosed();
     }
 
     void onTick() {
-        List.copyOf(streams).forEach(Stream::pump);
+        List.copyOf(streams).forEach(EndableCall::pump);
     }
 
     void drain() {
@@ -89,61 +71,83 @@ final class OpenStreams {
     ServerCallHandler<byte[], byte[]> handler(Opener opener) {
         return (ServerCall<byte[], byte[]> call, Metadata headers) -> {
             call.request(1);
-            return new Events(call, opener);
+            return listener(call, opener);
         };
     }
 
-    private final class Events extends ServerCall.Listener<byte[]> {
+    private ServerCall.Listener<byte[]> listener(ServerCall<byte[], byte[]> call, Opener opener) {
+        return new ServerCall.Listener<>() {
+            private boolean hasRequest;
+            private @Nullable EndableCall<?, ?> stream;
 
-        private final ServerCall<byte[], byte[]> call;
-        private final Opener opener;
-        private boolean hasRequest;
-        private @Nullable Stream stream;
-
-        Events(ServerCall<byte[], byte[]> call, Opener opener) {
-            this.call = call;
-            this.opener = opener;
-        }
-
-        @Override
-        public void onMessage(byte[] request) {
-            hasRequest = true;
-            try {
-                requireRoom();
-                Stream opened = opener.open(call, request);
-                stream = opened;
-                add(opened);
-                call.sendHeaders(new Metadata());
-                opened.pump();
-            } catch (Refusal refusal) {
-                Replies.fail(call, refusal.answer());
+            @Override
+            public void onMessage(byte[] request) {
+                hasRequest = true;
+                try {
+                    requireRoom();
+                    stream = opener.open(call, request);
+                    streams.add(stream);
+                    call.sendHeaders(new Metadata());
+                    stream.pump();
+                } catch (Refusal refusal) {
+                    Replies.fail(call, refusal.answer());
+                }
             }
-        }
 
-        @Override
-        public void onHalfClose() {
-            if (!hasRequest) {
-                Replies.fail(call, Answer.notExecuted(Status.Code.INVALID_ARGUMENT, "the call has no request message"));
+            @Override
+            public void onHalfClose() {
+                if (!hasRequest) {
+                    Replies.fail(
+                            call, Answer.notExecuted(Status.Code.INVALID_ARGUMENT, "the call has no request message"));
+                }
             }
-        }
 
-        @Override
-        public void onReady() {
-            if (stream != null) {
-                stream.pump();
+            @Override
+            public void onReady() {
+                if (stream != null) {
+                    stream.pump();
+                }
             }
-        }
 
-        @Override
-        public void onCancel() {
-            onComplete();
-        }
-
-        @Override
-        public void onComplete() {
-            if (stream != null) {
-                remove(stream);
+            @Override
+            public void onCancel() {
+                onComplete();
             }
+
+            @Override
+            public void onComplete() {
+                if (stream != null) {
+                    remove(stream);
+                }
+            }
+        };
+    }
+
+    /** Tracks the calls of a service that has its own handlers. */
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        try {
+            requireRoom();
+        } catch (Refusal refusal) {
+            Replies.fail(call, refusal.answer());
+            return new ServerCall.Listener<>() {};
         }
+        EndableCall<Q, R> tracked = new EndableCall<>(call);
+        ServerCall.Listener<Q> listener = next.startCall(tracked, headers);
+        streams.add(tracked);
+        return new SimpleForwardingServerCallListener<>(listener) {
+            @Override
+            public void onCancel() {
+                remove(tracked);
+                super.onCancel();
+            }
+
+            @Override
+            public void onComplete() {
+                remove(tracked);
+                super.onComplete();
+            }
+        };
     }
 }

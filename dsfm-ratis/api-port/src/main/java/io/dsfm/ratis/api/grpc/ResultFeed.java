@@ -9,7 +9,6 @@ import io.dsfm.ratis.client.StreamEndedException;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.Transport;
-import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.Status.Code;
@@ -24,20 +23,18 @@ import java.util.function.BooleanSupplier;
  *
  * <p>Invariants: every result up to a response's position was sent in that response or before, or is filtered out.
  */
-final class ResultFeed implements OpenStreams.Stream {
+final class ResultFeed extends EndableCall<byte[], byte[]> {
 
     /** The flow-control window towards the node, and the size at which a response ends. */
     private static final int WINDOW_BYTES = 64 << 10;
 
     private static final long NOTHING_SENT = -1;
 
-    private final ServerCall<byte[], byte[]> call;
     private final Selection selection;
     private final BooleanSupplier isService;
     private final ResultStream stream;
     private long sentSequence = NOTHING_SENT;
     private boolean isPumping;
-    private boolean isEnded;
 
     /**
      * Subscribes.
@@ -51,7 +48,7 @@ final class ResultFeed implements OpenStreams.Stream {
             BooleanSupplier isService,
             ClientOptions group,
             Transport transport) {
-        this.call = call;
+        super(call);
         this.selection = selection;
         this.isService = isService;
         StreamOptions options = StreamOptions.builder(group.addresses())
@@ -66,13 +63,13 @@ final class ResultFeed implements OpenStreams.Stream {
     }
 
     @Override
-    public void pump() {
+    void pump() {
         if (isPumping) {
             return;
         }
         isPumping = true;
         try {
-            while (!isEnded && call.isReady() && sendNext()) {
+            while (!isEnded && isReady() && sendNext()) {
                 // until the buffer is empty or the caller is behind
             }
         } catch (InterruptedException e) {
@@ -100,7 +97,7 @@ final class ResultFeed implements OpenStreams.Stream {
         long sequence = stream.nextSequence() - 1;
         if (sequence > sentSequence && stream.newestSequence() != ResultStream.UNKNOWN) {
             sentSequence = sequence;
-            call.sendMessage(
+            sendMessage(
                     response.setPosition(position(groupId, sequence)).build().toByteArray());
         }
         if (ended != null) {
@@ -159,17 +156,9 @@ final class ResultFeed implements OpenStreams.Stream {
     }
 
     @Override
-    public void end(Status status) {
+    void onClosed() {
         if (!isEnded) {
-            onClosed();
-            call.close(status, new Metadata());
-        }
-    }
-
-    @Override
-    public void onClosed() {
-        if (!isEnded) {
-            isEnded = true;
+            super.onClosed();
             stream.close();
         }
     }

@@ -1,4 +1,4 @@
-/** HTTP requests and responses as values, independent of the HTTP version. Nothing here does I/O. */
+/** HTTP requests as values, independent of the HTTP version. Nothing here does I/O. */
 @NullMarked
 package io.dsfm.ratis.api.http;
 

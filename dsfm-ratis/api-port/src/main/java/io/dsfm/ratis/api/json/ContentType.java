@@ -54,7 +54,7 @@ record ContentType(boolean isJson, Charset charset) {
     }
 
     private static Refusal unsupported(String message) {
-        return Refusal.invalid(message).withHttpStatus(Responses.UNSUPPORTED_MEDIA_TYPE);
+        return Refusal.invalid(message).withHttpStatus(Response.UNSUPPORTED_MEDIA_TYPE);
     }
 
     /** Decodes a JSON body, without its byte order mark. Malformed text is refused, never replaced. */

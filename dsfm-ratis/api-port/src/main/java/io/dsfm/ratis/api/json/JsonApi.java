@@ -8,7 +8,6 @@ import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.http.RequestSize;
-import io.dsfm.ratis.api.http.Response;
 import io.dsfm.ratis.api.token.TokenAuthenticator;
 import io.dsfm.ratis.api.token.TokenAuthenticator.Verdict;
 import io.dsfm.ratis.tls.Caller;
@@ -58,10 +57,13 @@ public record JsonApi(
                 && tokens == null
                 && head.headers().apply(CallOptions.KEY_HEADER).isEmpty()) {
             Refusal unknown = methods.unknown(name);
-            throw unknown.withHttpStatus(Responses.statusOfCall(unknown.answer()));
+            throw unknown.withHttpStatus(Response.statusOfCall(unknown.answer()));
         }
         ContentType type = ContentType.parse(head.header("content-type"));
-        requireVersion(head.header("connect-protocol-version"));
+        String version = head.header("connect-protocol-version");
+        if (version != null && !version.equals("1")) {
+            throw Refusal.invalidHeader("connect-protocol-version", version, "1");
+        }
         boolean isGzip = isGzip(head.header("content-encoding"));
         CallOptions options = CallOptions.parse(caller, head.headers(), timeout(head.header("connect-timeout-ms")));
         JsonCall call = new JsonCall(this, name, method, type, isGzip, options, verdict);
@@ -73,7 +75,7 @@ public record JsonApi(
     public Response refuse(Refusal refusal) {
         Answer answer = refusal.answer();
         methods.onAnswered(answer, 0);
-        return Responses.error(answer, refusal.httpStatus() == 0 ? Responses.status(answer) : refusal.httpStatus());
+        return Response.error(answer, refusal.httpStatus() == 0 ? Response.statusOf(answer) : refusal.httpStatus());
     }
 
     private String methodName(RequestHead head) throws Refusal {
@@ -83,7 +85,7 @@ public record JsonApi(
                     Status.Code.UNIMPLEMENTED,
                     "unsupported HTTP method: " + Refusal.quote(head.method()) + ", accepted: POST with Content-Type: "
                             + ContentType.JSON + " to /" + paths);
-            throw refusal.withHttpStatus(Responses.METHOD_NOT_ALLOWED);
+            throw refusal.withHttpStatus(Response.METHOD_NOT_ALLOWED);
         }
         String target = head.target();
         if (target.indexOf('?') >= 0) { // ignoring it would run the call without the fields that the caller meant
@@ -92,12 +94,6 @@ public record JsonApi(
         }
         int scheme = target.startsWith("/") ? -1 : target.indexOf("://"); // a request to a proxy has the whole URL
         return target.substring(target.indexOf('/', scheme < 0 ? 0 : scheme + "://".length()) + 1);
-    }
-
-    private static void requireVersion(@Nullable String version) throws Refusal {
-        if (version != null && !version.equals("1")) {
-            throw Refusal.invalidHeader("connect-protocol-version", version, "1");
-        }
     }
 
     private static boolean isGzip(@Nullable String encoding) throws Refusal {

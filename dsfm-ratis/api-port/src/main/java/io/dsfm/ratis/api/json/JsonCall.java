@@ -1,6 +1,7 @@
 package io.dsfm.ratis.api.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.dsfm.ratis.api.call.Admission;
@@ -9,7 +10,6 @@ import io.dsfm.ratis.api.call.CallOptions;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.http.RequestSize;
-import io.dsfm.ratis.api.http.Response;
 import io.dsfm.ratis.api.token.TokenAuthenticator.Verdict;
 import io.grpc.Status;
 import java.time.Duration;
@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,20 +137,14 @@ public final class JsonCall {
         }
 
         private void forward(byte[] body) {
-            CompletableFuture<Answer> attempt = method == null
-                    ? CompletableFuture.completedFuture(
-                            api.methods().unknown(name).answer())
-                    : attempt(method, body);
+            CompletableFuture<Answer> attempt =
+                    method == null ? completedFuture(api.methods().unknown(name).answer()) : attempt(method, body);
             if (options.key() != null) {
-                attempt = attempt.thenCompose(
-                        answer -> api.methods().orFirstResult(answer, name, options, earlier -> repeat(earlier, body)));
+                Function<UnaryMethod, CompletableFuture<Answer>> repeat = earlier ->
+                        completedFuture(earlier).thenComposeAsync(target -> attempt(target, body), api.worker());
+                attempt = attempt.thenCompose(answer -> api.methods().orFirstResult(answer, name, options, repeat));
             }
             attempt.thenAccept(this::onAnswer);
-        }
-
-        private CompletableFuture<Answer> repeat(UnaryMethod earlier, byte[] body) {
-            return CompletableFuture.completedFuture(earlier)
-                    .thenComposeAsync(target -> attempt(target, body), api.worker());
         }
 
         private CompletableFuture<Answer> attempt(UnaryMethod target, byte[] body) {
@@ -157,28 +152,23 @@ public final class JsonCall {
             try {
                 requireTimeLeft();
                 byte[] request = decode(target, body);
-                int moreBytes = Math.max(0, request.length - body.length);
-                if (!permit.tryReserve(moreBytes)) {
-                    throw permit.tooManyBytes(moreBytes);
-                }
+                permit.reserve(Math.max(0, request.length - body.length));
                 return target.call(request, options.withTimeout(requireTimeLeft()));
             } catch (Refusal e) {
-                return CompletableFuture.completedFuture(e.answer());
+                return completedFuture(e.answer());
             } catch (RuntimeException e) {
-                return CompletableFuture.completedFuture(
-                        Answer.unknown(Status.Code.INTERNAL, "the API port failed: " + e));
+                return completedFuture(Answer.unknown(Status.Code.INTERNAL, "the API port failed: " + e));
             }
         }
 
         private void onAnswer(Answer answer) {
-            if (!type.isJson() || answer.response().length <= INLINE_BYTES_MAX) {
-                onEventLoop(() -> finish(answer, encode(answer)));
-            } else if (permit.tryReserve(answer.response().length)) {
+            int sizeBytes = answer.response().length;
+            if (type.isJson() && sizeBytes > INLINE_BYTES_MAX && permit.tryReserve(sizeBytes)) {
                 api.worker().execute(() -> {
                     Response response = encode(answer);
                     onEventLoop(() -> finish(answer, response));
                 });
-            } else { // the call has been executed, so it cannot be refused; slow down its connection instead
+            } else { // an executed call cannot be refused, so one without a reservation slows down its connection
                 onEventLoop(() -> finish(answer, encode(answer)));
             }
         }
@@ -217,10 +207,10 @@ public final class JsonCall {
 
     private Response encode(Answer answer) {
         if (!answer.isOk()) {
-            return Responses.error(answer, Responses.statusOfCall(answer));
+            return Response.error(answer, Response.statusOfCall(answer));
         }
         if (!type.isJson()) {
-            return Responses.success(answer, ContentType.PROTO, answer.response());
+            return Response.success(answer, ContentType.PROTO, answer.response());
         }
         try {
             // A retry shows the first result with the fields of the version that produced it.
@@ -229,9 +219,9 @@ public final class JsonCall {
                     : api.methods().findAt(name, answer.index());
             UnaryMethod source = earlier != null ? earlier : Objects.requireNonNull(called);
             String json = source.json().format(source.descriptor().getOutputType(), answer.response());
-            return Responses.success(answer, ContentType.JSON, (json + "\n").getBytes(UTF_8));
+            return Response.success(answer, ContentType.JSON, (json + "\n").getBytes(UTF_8));
         } catch (InvalidProtocolBufferException | RuntimeException e) {
-            return Responses.error(Answer.rejected(
+            return Response.error(Answer.rejected(
                     Status.Code.INTERNAL,
                     "the call succeeded, but its response cannot be shown as JSON, only in binary Protobuf: "
                             + e.getMessage(),

@@ -23,8 +23,9 @@ public final class Checks {
         }
     }
 
-    /** Refuses a caller that may not call the method of this input or query. */
-    static void requireMethod(ApiHost host, Caller caller, Right right, byte[] call) throws Refusal {
+    /** Refuses an input or query that is too large, or whose method the caller may not call. */
+    static void requireCall(ApiHost host, Caller caller, Right right, byte[] call) throws Refusal {
+        requireSize(host, call.length);
         String denial = MethodGuard.denial(caller, right, ByteBuffer.wrap(call));
         if (denial != null) {
             host.onDenied(caller, right, denial);

@@ -27,8 +27,8 @@ public record GroupMethods(ApiHost host, Forwarder forwarder) {
 
     List<UnaryMethod> all() {
         return List.of(
-                new CheckedMethod(SERVICE.findMethodByName("Submit"), this::submit),
-                new CheckedMethod(SERVICE.findMethodByName("Query"), this::query));
+                new UnaryMethod(SERVICE.findMethodByName("Submit"), this::submit),
+                new UnaryMethod(SERVICE.findMethodByName("Query"), this::query));
     }
 
     private CompletableFuture<Answer> submit(byte[] request, CallOptions options) throws Refusal {
@@ -36,8 +36,7 @@ public record GroupMethods(ApiHost host, Forwarder forwarder) {
         byte[] input = Checks.parse(SubmitRequest.getDefaultInstance(), request)
                 .getInput()
                 .toByteArray();
-        Checks.requireSize(host, input.length);
-        Checks.requireMethod(host, options.caller(), Right.SUBMIT, input);
+        Checks.requireCall(host, options.caller(), Right.SUBMIT, input);
         return forwarder.submit(input, options, GroupMethods::submitted);
     }
 
@@ -46,8 +45,7 @@ public record GroupMethods(ApiHost host, Forwarder forwarder) {
         byte[] query = Checks.parse(QueryRequest.getDefaultInstance(), request)
                 .getQuery()
                 .toByteArray();
-        Checks.requireSize(host, query.length);
-        Checks.requireMethod(host, options.caller(), Right.QUERY, query);
+        Checks.requireCall(host, options.caller(), Right.QUERY, query);
         return forwarder.query(query, options, GroupMethods::answered);
     }
 

@@ -51,7 +51,7 @@ public final class Health {
     }
 
     UnaryMethod check() {
-        return new CheckedMethod(SERVICE.findMethodByName("Check"), (request, options) -> {
+        return new UnaryMethod(SERVICE.findMethodByName("Check"), (request, options) -> {
             String service = Checks.parse(HealthCheckRequest.getDefaultInstance(), request)
                     .getService();
             ServingStatus status = status(service);

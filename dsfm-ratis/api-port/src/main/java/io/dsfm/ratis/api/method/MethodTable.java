@@ -207,7 +207,7 @@ public final class MethodTable implements Methods {
         if (schema != null) {
             JsonMessages json = new JsonMessages(schema);
             for (MethodDescriptor method : schema.service().getMethods()) {
-                methods.add(new CheckedMethod(method, json, new ServiceMethod(host, forwarder, method)));
+                methods.add(new ServiceMethods(host, forwarder).of(method, json));
             }
         }
         methods.addAll(new TableMethods(host, forwarder).all(schema));

@@ -48,11 +48,11 @@ record TableMethods(ApiHost host, Forwarder forwarder) {
                 method("CloseView", PLAIN, this::close));
     }
 
-    private UnaryMethod method(String name, JsonMessages json, CheckedMethod.Body body) {
-        return new CheckedMethod(GroupMethods.SERVICE.findMethodByName(name), json, (request, options) -> {
+    private UnaryMethod method(String name, JsonMessages json, UnaryMethod.Body body) {
+        return new UnaryMethod(GroupMethods.SERVICE.findMethodByName(name), json, (request, options) -> {
             Checks.requireRight(host, options.caller(), Right.INSPECT);
             Checks.requireSize(host, request.length);
-            return body.call(request, options);
+            return body.run(request, options);
         });
     }
 

@@ -3,6 +3,7 @@ package io.dsfm.ratis.api.transport;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.dsfm.ratis.api.call.Refusal;
+import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -102,7 +103,10 @@ final class Connection extends ChannelDuplexHandler {
     void requireSlot() throws Refusal {
         hasSlot = hasSlot || (channel.isOpen() && connections.tryTakeSlot());
         if (!hasSlot) {
-            throw connections.tooMany();
+            throw new Refusal(
+                    Status.Code.RESOURCE_EXHAUSTED,
+                    "too many connections to this node, retry with backoff: api.max-connections="
+                            + limits.connections());
         }
     }
 

@@ -1,9 +1,7 @@
 package io.dsfm.ratis.api.transport;
 
 import io.dsfm.ratis.api.call.Admission;
-import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.wire.RateLimitedWarning;
-import io.grpc.Status;
 import java.util.HashSet;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -71,12 +69,6 @@ final class Connections {
         }
         freeSlots--;
         return true;
-    }
-
-    Refusal tooMany() {
-        return new Refusal(
-                Status.Code.RESOURCE_EXHAUSTED,
-                "too many connections to this node, retry with backoff: api.max-connections=" + limits.connections());
     }
 
     /** Counts response bytes that were queued or, if negative, sent. */

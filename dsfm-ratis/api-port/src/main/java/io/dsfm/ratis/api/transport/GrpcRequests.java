@@ -1,13 +1,12 @@
 package io.dsfm.ratis.api.transport;
 
+import com.google.common.net.PercentEscaper;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.http.RequestHead;
 import io.dsfm.ratis.api.http.RequestSize;
 import io.grpc.Status;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -28,6 +27,9 @@ final class GrpcRequests {
     private static final String CONTENT_TYPE = "application/grpc";
     private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([numSMH])");
     private static final long TIMEOUT_VALUE_MAX = 99_999_999;
+
+    /** Leaves printable ASCII as it is, except for the percent sign. */
+    private static final PercentEscaper MESSAGE = new PercentEscaper(" !\"#$&'()*+,-./:;<=>?@[\\]^_`{|}~", false);
 
     private GrpcRequests() {}
 
@@ -120,20 +122,8 @@ final class GrpcRequests {
                 .set("content-type", CONTENT_TYPE)
                 .set("grpc-accept-encoding", "gzip")
                 .setInt("grpc-status", refusal.answer().code().value())
-                .set("grpc-message", percentEncode(refusal.answer().message()));
+                .set("grpc-message", MESSAGE.escape(refusal.answer().message()));
         refusal.answer().forEachHeader(trailers::set);
         return trailers;
-    }
-
-    private static String percentEncode(String text) {
-        StringBuilder encoded = new StringBuilder();
-        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
-            if (each >= ' ' && each <= '~' && each != '%') {
-                encoded.append((char) each);
-            } else {
-                encoded.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
-            }
-        }
-        return encoded.toString();
     }
 }

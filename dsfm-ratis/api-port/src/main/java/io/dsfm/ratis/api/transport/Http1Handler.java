@@ -4,9 +4,9 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.http.RequestHead;
-import io.dsfm.ratis.api.http.Response;
 import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.api.json.JsonCall;
+import io.dsfm.ratis.api.json.Response;
 import io.dsfm.ratis.tls.Caller;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;

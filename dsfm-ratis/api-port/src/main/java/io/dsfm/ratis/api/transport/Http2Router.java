@@ -2,9 +2,9 @@ package io.dsfm.ratis.api.transport;
 
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.http.RequestHead;
-import io.dsfm.ratis.api.http.Response;
 import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.api.json.JsonCall;
+import io.dsfm.ratis.api.json.Response;
 import io.dsfm.ratis.tls.Caller;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;

@@ -35,9 +35,7 @@ final class IncomingBody implements AutoCloseable {
 
     /** Reserves memory that the request uses elsewhere. */
     void reserve(int sizeBytes) throws Refusal {
-        if (!permit.tryReserve(sizeBytes)) {
-            throw permit.tooManyBytes(sizeBytes);
-        }
+        permit.reserve(sizeBytes);
     }
 
     void append(ByteBuf piece, boolean isLast) throws Refusal {

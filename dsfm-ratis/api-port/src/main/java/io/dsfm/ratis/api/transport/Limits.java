@@ -16,7 +16,7 @@ import java.time.Duration;
  * @param request the time in which a request must arrive, from its first byte or from connecting
  * @param idle the time after which a connection without calls, or whose client does not read, is closed
  */
-record Limits(
+public record Limits(
         int connections,
         RequestSize message,
         RequestSize json,
@@ -40,7 +40,7 @@ record Limits(
     /** Longer than most load balancers keep an idle connection, so that they close it first. */
     private static final Duration IDLE = Duration.ofMinutes(5);
 
-    static Limits of(Api api, NodeConfig.Limits node) {
+    public static Limits of(Api api, NodeConfig.Limits node) {
         return new Limits(
                 api.maxConnections(),
                 new RequestSize(node.inputBytes() + WRAPPER_BYTES),

@@ -8,8 +8,6 @@ import io.dsfm.ratis.api.call.Admission;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.json.JsonApi;
 import io.dsfm.ratis.api.token.TokenAuthenticator;
-import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.node.api.ApiHost;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.wire.SocketTransport;
@@ -75,26 +73,7 @@ public final class Listener implements AutoCloseable {
      * @param tokens authenticates JSON calls; null if the port takes no tokens
      * @param services adds the gRPC services. Except for reflection, they see a call once its request is complete
      */
-    public static Listener start(
-            ApiHost host,
-            Methods methods,
-            Admission admission,
-            @Nullable TokenAuthenticator tokens,
-            Consumer<ServerBuilder<?>> services)
-            throws IOException {
-        HostPort address = host.api().address();
-        return new Listener(
-                SocketTransport.INSTANCE.listenAddress(address.host(), address.port()),
-                host.tls(),
-                host.callers()::ofConnection,
-                tokens,
-                Limits.of(host.api(), host.config().limits()),
-                methods,
-                admission,
-                services);
-    }
-
-    Listener(
+    public Listener(
             SocketAddress address,
             @Nullable NodeTls tls,
             UnaryOperator<Caller> policy,

@@ -3,8 +3,7 @@ package io.dsfm.ratis.api.transport;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.dsfm.ratis.api.call.Answer;
-import io.dsfm.ratis.api.http.Response;
-import io.dsfm.ratis.api.json.Responses;
+import io.dsfm.ratis.api.json.Response;
 import io.dsfm.ratis.tls.Caller;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -119,7 +118,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     /** Returns an HTTP/1.1 response for a client that speaks the wrong protocol. */
     private static ByteBuf refusal(String message) {
-        Response response = Responses.error(Answer.notExecuted(Status.Code.INVALID_ARGUMENT, message));
+        Response response = Response.error(Answer.notExecuted(Status.Code.INVALID_ARGUMENT, message));
         StringBuilder head = new StringBuilder("HTTP/1.1 400 Bad Request\r\nconnection: close\r\n");
         response.headers().forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
         head.append("content-length: " + response.body().length + "\r\n\r\n");

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.api.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import org.junit.jupiter.api.Test;
 
@@ -27,8 +28,12 @@ final class AdmissionTest {
         Admission.Permit second = admission.tryAdmit();
         assertThat(first.tryReserve(60)).isTrue();
         assertThat(second.tryReserve(41)).isFalse();
-        assertThat(second.tooManyBytes(100).answer().isTooLarge()).isFalse();
-        assertThat(first.tooManyBytes(41).answer().isTooLarge()).isTrue();
+        assertThat(assertThrows(Refusal.class, () -> second.reserve(100))
+                        .answer()
+                        .isTooLarge())
+                .isFalse();
+        assertThat(assertThrows(Refusal.class, () -> first.reserve(41)).answer().isTooLarge())
+                .isTrue();
         assertThat(second.tryReserve(40)).isTrue();
 
         first.close();

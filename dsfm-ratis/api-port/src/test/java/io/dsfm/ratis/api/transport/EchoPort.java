@@ -16,7 +16,6 @@ import io.dsfm.ratis.config.Api;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.tls.NodeTls;
-import io.dsfm.service.text.JsonMessages;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * A listener whose only method echoes its request. The text "hold" is answered when the test says so, "large" gets a
  * large response, and "reject CODE" is rejected.
  */
-final class EchoPort implements Methods, UnaryMethod, AutoCloseable {
+final class EchoPort implements Methods, AutoCloseable {
 
     static final String NAME = "echo.Echo/Say";
     static final int WAIT_SECONDS = 60;
@@ -117,7 +116,9 @@ final class EchoPort implements Methods, UnaryMethod, AutoCloseable {
 
     @Override
     public @Nullable UnaryMethod find(String fullName) {
-        return fullName.equals(NAME) ? this : null;
+        Descriptors.MethodDescriptor say =
+                EchoProto.getDescriptor().getServices().get(0).getMethods().get(0);
+        return fullName.equals(NAME) ? new UnaryMethod(say, this::call) : null;
     }
 
     @Override
@@ -130,18 +131,7 @@ final class EchoPort implements Methods, UnaryMethod, AutoCloseable {
         counted.add(answer);
     }
 
-    @Override
-    public Descriptors.MethodDescriptor descriptor() {
-        return EchoProto.getDescriptor().getServices().get(0).getMethods().get(0);
-    }
-
-    @Override
-    public JsonMessages json() {
-        return new JsonMessages(EchoProto.getDescriptor());
-    }
-
-    @Override
-    public CompletableFuture<Answer> call(byte[] request, CallOptions options) {
+    private CompletableFuture<Answer> call(byte[] request, CallOptions options) {
         Call call;
         try {
             call = new Call(Note.parseFrom(request), options, new CompletableFuture<>());

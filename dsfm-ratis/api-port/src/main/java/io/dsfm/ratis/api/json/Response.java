@@ -4,29 +4,26 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.Fate;
-import io.dsfm.ratis.api.http.Response;
 import io.dsfm.service.text.JsonMessages;
 import io.grpc.Status;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Writes answers as the Connect protocol's responses. */
-public final class Responses {
+/** A response of the Connect protocol. Its headers have lower-case names, and exclude those that frame the body. */
+public record Response(int status, Map<String, String> headers, byte[] body) {
 
     private static final int NOT_FOUND = 404;
     static final int METHOD_NOT_ALLOWED = 405;
     static final int UNSUPPORTED_MEDIA_TYPE = 415;
 
-    private Responses() {}
-
     static Response success(Answer answer, String contentType, byte[] body) {
-        return new Response(status(answer), headers(answer, contentType), body);
+        return new Response(statusOf(answer), headersOf(answer, contentType), body);
     }
 
     /** Returns the response to a call that failed, with the HTTP status of its code. */
     public static Response error(Answer answer) {
-        return error(answer, status(answer));
+        return error(answer, statusOf(answer));
     }
 
     /** Returns the response to a request for which HTTP has a more specific status than its code's. */
@@ -35,7 +32,7 @@ public final class Responses {
                 ? "canceled"
                 : answer.code().name().toLowerCase(Locale.ROOT);
         String body = "{\"code\": \"" + code + "\", \"message\": " + JsonMessages.quote(answer.message()) + "}\n";
-        Map<String, String> headers = headers(answer, ContentType.JSON);
+        Map<String, String> headers = headersOf(answer, ContentType.JSON);
         if (status == METHOD_NOT_ALLOWED) {
             headers.put("allow", "POST");
         } else if (answer.code() == Status.Code.UNAUTHENTICATED) {
@@ -46,20 +43,20 @@ public final class Responses {
         return new Response(status, headers, body.getBytes(UTF_8));
     }
 
-    private static Map<String, String> headers(Answer answer, String contentType) {
+    private static Map<String, String> headersOf(Answer answer, String contentType) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("content-type", contentType);
         answer.forEachHeader(headers::put);
         return headers;
     }
 
-    /** Like {@link #status}, for a call whose head is valid. An unknown method is then the only refusal with its code. */
+    /** Like {@link #statusOf}, for a call whose head is valid. An unknown method is then the only refusal with its code. */
     static int statusOfCall(Answer answer) {
         boolean isUnknownMethod = answer.code() == Status.Code.UNIMPLEMENTED && answer.fate() == Fate.NOT_EXECUTED;
-        return isUnknownMethod ? NOT_FOUND : status(answer);
+        return isUnknownMethod ? NOT_FOUND : statusOf(answer);
     }
 
-    static int status(Answer answer) {
+    static int statusOf(Answer answer) {
         return switch (answer.code()) {
             case OK -> 200;
             case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> 400;
