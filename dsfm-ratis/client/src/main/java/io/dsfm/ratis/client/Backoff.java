@@ -1,6 +1,6 @@
 package io.dsfm.ratis.client;
 
-import java.util.Random;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -12,20 +12,18 @@ final class Backoff {
 
     static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final Random random;
     private final long firstNanos;
     private final int growth;
     private final long limitNanos;
     private long currentNanos;
 
     /** Starts at one millisecond and doubles. */
-    Backoff(Random random, long limitNanos) {
-        this(random, FIRST_NANOS, 2, limitNanos);
+    Backoff(long limitNanos) {
+        this(FIRST_NANOS, 2, limitNanos);
     }
 
     /** Multiplies the delay by {@code growth} after each attempt. */
-    Backoff(Random random, long firstNanos, int growth, long limitNanos) {
-        this.random = random;
+    Backoff(long firstNanos, int growth, long limitNanos) {
         this.firstNanos = firstNanos;
         currentNanos = firstNanos;
         this.growth = growth;
@@ -34,7 +32,7 @@ final class Backoff {
 
     /** Returns the current delay and increases the next one. */
     long nextNanos() {
-        long nanos = currentNanos - (long) (random.nextDouble() / 2 * currentNanos);
+        long nanos = currentNanos - (long) (ThreadLocalRandom.current().nextDouble() / 2 * currentNanos);
         currentNanos = Math.min(limitNanos, currentNanos * growth);
         return nanos;
     }

@@ -10,7 +10,6 @@ import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.SessionOpened;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ final class ClientAgent implements NodeLink.Listener {
     private final Routes routes;
     private final GroupPin pin;
     private final LeaderSearch search;
-    private final Backoff pause;
+    private final Backoff pause = new Backoff(LONGEST_PAUSE_NANOS);
     private final LeaderWatch watch = new LeaderWatch();
     private final PendingOpenTracker openings = new PendingOpenTracker();
     private final Alarm alarm;
@@ -63,12 +62,10 @@ final class ClientAgent implements NodeLink.Listener {
         this.eventLoop = eventLoop;
         this.queue = queue;
         session = new ClientSession(options.clientId(), correlationId, options.window(), queue);
-        Random random = new Random(correlationId);
         alarm = new Alarm(eventLoop, this::onTimer);
         routes = new Routes(options.addresses());
         pin = new GroupPin(options.groupId());
-        search = new LeaderSearch(options.addresses(), random, address -> open(address, options));
-        pause = new Backoff(random, LONGEST_PAUSE_NANOS);
+        search = new LeaderSearch(options.addresses(), address -> open(address, options));
     }
 
     private NodeLink open(HostPort address, ClientOptions options) {

@@ -7,7 +7,6 @@ import io.dsfm.ratis.proto.Welcome;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +43,6 @@ final class LeaderSearch {
     /** The longest such delay. It is long because a node may be gone permanently and there may be many clients. */
     private static final long STANDBY_LONGEST_RETRY_NANOS = TimeUnit.SECONDS.toNanos(16);
 
-    private final Random random;
     private final Function<HostPort, NodeLink> opener;
     private final Map<HostPort, Endpoint> endpoints = new LinkedHashMap<>();
     private boolean searching;
@@ -58,15 +56,14 @@ final class LeaderSearch {
     private String trouble = "";
     /** Describes a node of another group of the same name; empty for none. */
     private String foreign = "";
-    /** The client address of the leader that a node reported most recently; empty for none. */
-    private String named = "";
+    /** The client address of the leader that a node reported most recently; null for none. */
+    private @Nullable HostPort named;
     /** Like {@link #named}, but kept when a link fails. */
-    private String reported = "";
+    private @Nullable HostPort reported;
 
     private static final class Endpoint {
-        private final String address;
-        private final Backoff backoff;
-        private final Backoff standbyBackoff;
+        private final Backoff backoff = new Backoff(Backoff.FIRST_NANOS, WAIT_GROWTH, LONGEST_WAIT_NANOS);
+        private final Backoff standbyBackoff = new Backoff(STANDBY_RETRY_NANOS, 2, STANDBY_LONGEST_RETRY_NANOS);
         private final ResponseTimeout timeout = new ResponseTimeout();
         private @Nullable NodeLink link;
         /** The id of the node last reached at this address; empty if unknown. */
@@ -80,19 +77,12 @@ final class LeaderSearch {
         /** Whether the node is permanently incompatible with this client. */
         private boolean isIncompatible;
 
-        private Endpoint(String address, Random random) {
-            this.address = address;
-            backoff = new Backoff(random, Backoff.FIRST_NANOS, WAIT_GROWTH, LONGEST_WAIT_NANOS);
-            standbyBackoff = new Backoff(random, STANDBY_RETRY_NANOS, 2, STANDBY_LONGEST_RETRY_NANOS);
-        }
-
         private boolean isLinked() {
             return link != null && link.isOpen();
         }
     }
 
-    LeaderSearch(List<HostPort> addresses, Random random, Function<HostPort, NodeLink> opener) {
-        this.random = random;
+    LeaderSearch(List<HostPort> addresses, Function<HostPort, NodeLink> opener) {
         this.opener = opener;
         addresses.forEach(this::learn);
     }
@@ -103,7 +93,7 @@ final class LeaderSearch {
 
     /** Whether this search is for the node at this address, which another node has named as the leader. */
     boolean isSought(HostPort address) {
-        return searching && address.toString().equals(reported);
+        return searching && address.equals(reported);
     }
 
     /** Why there is no leader or why the last link failed, for error messages. */
@@ -123,15 +113,15 @@ final class LeaderSearch {
             return;
         }
         searching = true;
-        if (leader != null && leader.address().toString().equals(named)) {
-            named = ""; // so that the client reconnects immediately if this address is named as leader again
+        if (leader != null && leader.address().equals(named)) {
+            named = null; // so that the client reconnects immediately if this address is named as leader again
         }
         leader = null;
-        for (Endpoint endpoint : endpoints.values()) {
-            boolean isNamed = endpoint.address.equals(named);
+        endpoints.forEach((address, endpoint) -> {
+            boolean isNamed = address.equals(named);
             long firstNanos = endpoint.link == null || isNamed ? nowNanos : nowNanos + ASK_AGAIN_NANOS;
             endpoint.dueNanos = Math.max(endpoint.dueNanos, firstNanos);
-        }
+        });
     }
 
     /** Ends the search. The other links stay on standby. */
@@ -195,15 +185,12 @@ final class LeaderSearch {
         if (!leader.getTrouble().isEmpty()) {
             trouble = leader.getTrouble();
         }
-        String address = leader.getClientAddress();
-        learn(address, leader.getNode());
-        if (!address.isEmpty() && !address.equals(named)) {
+        HostPort address = learn(leader.getClientAddress(), leader.getNode());
+        if (address != null && !address.equals(named)) {
             named = address;
             reported = address;
-            for (Endpoint endpoint : endpoints.values()) {
-                if (endpoint.address.equals(address)) {
-                    endpoint.dueNanos = 0;
-                }
+            if (endpoints.containsKey(address)) {
+                endpoints.get(address).dueNanos = 0;
             }
         }
     }
@@ -214,8 +201,8 @@ final class LeaderSearch {
             endpoint.link = null;
             endpoint.isIncompatible = link.isIncompatible();
             foreign = link.isForeign() ? link.address() + " " + reason : foreign;
-            if (endpoint.address.equals(named)) {
-                named = ""; // so that the client reconnects immediately if this address is named as leader again
+            if (link.address().equals(named)) {
+                named = null; // so that the client reconnects immediately if this address is named as leader again
             }
             if (searching) {
                 lastFailure = link.address() + " " + link.route().explain(reason);
@@ -291,7 +278,8 @@ final class LeaderSearch {
         }
     }
 
-    private void learn(String address, String node) {
+    /** Returns null for an empty or malformed address. */
+    private @Nullable HostPort learn(String address, String node) {
         if (!address.isEmpty()) {
             try {
                 HostPort parsed = HostPort.parse(address);
@@ -300,15 +288,17 @@ final class LeaderSearch {
                 if (endpoint != null && !endpoint.isLinked()) {
                     endpoint.node = node; // for a linked endpoint, the id from the node's own welcome wins
                 }
+                return parsed;
             } catch (IllegalArgumentException e) {
                 lastFailure = e.getMessage();
             }
         }
+        return null;
     }
 
     private void learn(HostPort address) {
         if (endpoints.size() < ENDPOINTS_MAX) {
-            endpoints.computeIfAbsent(address, unknown -> new Endpoint(unknown.toString(), random));
+            endpoints.computeIfAbsent(address, unknown -> new Endpoint());
         }
     }
 }

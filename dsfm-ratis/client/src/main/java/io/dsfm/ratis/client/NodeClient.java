@@ -110,7 +110,8 @@ public final class NodeClient implements AutoCloseable {
      */
     @Nullable
     String tryOpen(String group, Duration wait, boolean hasAlternative) {
-        eventLoop.execute(() -> open(group));
+        eventLoop.execute(() -> link = new NodeLink(
+                SocketTransport.INSTANCE, eventLoop, route, routes, group, tls, new Listener(), ClientClock.nanos()));
         if (hasAlternative) {
             eventLoop.schedule(this::abandonSlowRoute, wait.toNanos() / 2, TimeUnit.NANOSECONDS);
         }
@@ -350,11 +351,6 @@ public final class NodeClient implements AutoCloseable {
                             ? "handshake timed out: timeoutMillis=" + timeout.toMillis()
                             : "cannot connect: timed out");
         }
-    }
-
-    private void open(String group) {
-        link = new NodeLink(
-                SocketTransport.INSTANCE, eventLoop, route, routes, group, tls, new Listener(), ClientClock.nanos());
     }
 
     /** Keeps the connection alive during requests that take minutes, such as adding a member with a large state. */

@@ -8,6 +8,7 @@ import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Ping;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.tls.ClientTls;
+import io.dsfm.ratis.tls.TlsFailure;
 import io.dsfm.ratis.wire.ConnectFailure;
 import io.dsfm.ratis.wire.FrameDecoder;
 import io.dsfm.ratis.wire.FrameEncoder;
@@ -21,7 +22,9 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,7 @@ final class NodeLink {
     static final long RESPONSE_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
     private static final String DECODER = "frames";
+    private static final String HANDSHAKE_FAILED = "TLS handshake failed: ";
     private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     /** Receives a link's events on the client's event loop. */
@@ -107,9 +111,7 @@ final class NodeLink {
                         }
                         FrameDecoder decoder = new FrameDecoder(NodeFrame.parser(), WireProtocol.NODE_FRAME_BYTES);
                         decoder.shortcut(NodeLink.this::tryReadOutcomes);
-                        ch.pipeline()
-                                .addLast(DECODER, decoder)
-                                .addLast(new SubmitFrame.Encoder(), FrameEncoder.INSTANCE, new FrameAdapter());
+                        ch.pipeline().addLast(DECODER, decoder).addLast(FrameEncoder.INSTANCE, new FrameAdapter());
                     }
                 })
                 .connect(transport.address(dial.host(), dial.port()));
@@ -169,7 +171,14 @@ final class NodeLink {
 
     /** Encodes the batch before it returns. */
     void send(SubmitFrame batch) {
-        channel.write(batch, channel.voidPromise());
+        ByteBuf frame = channel.alloc().ioBuffer(batch.sizeBytes());
+        try {
+            batch.writeTo(frame);
+            channel.write(frame, channel.voidPromise());
+        } catch (IOException | RuntimeException e) {
+            frame.release();
+            channel.pipeline().fireExceptionCaught(e);
+        }
     }
 
     void sendAndFlush(ClientFrame.Builder frame) {
@@ -236,6 +245,15 @@ final class NodeLink {
     private void onHeard() {
         askedNanos = NOT_ASKED;
         heardNanos = ClientClock.nanos();
+    }
+
+    static String describeFailure(Throwable cause, boolean isWelcomed) {
+        if (TlsFailure.isTls(cause)) {
+            return HANDSHAKE_FAILED + TlsFailure.describe(cause);
+        }
+        return !isWelcomed && cause instanceof DecoderException
+                ? "the peer does not speak the client protocol: is this a node's raft-address instead of its client-address?"
+                : "connection failed: " + cause.getMessage();
     }
 
     private final class FrameAdapter extends SimpleChannelInboundHandler<NodeFrame> {
@@ -319,7 +337,7 @@ final class NodeLink {
                 if (handshake.isSuccess()) {
                     askedNanos = ClientClock.nanos();
                 } else {
-                    close(LinkFailure.handshake(handshake.cause()));
+                    close(HANDSHAKE_FAILED + TlsFailure.describe(handshake.cause()));
                 }
             }
         }
@@ -345,7 +363,7 @@ final class NodeLink {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            close(LinkFailure.connected(cause, welcome != null));
+            close(describeFailure(cause, welcome != null));
         }
     }
 }

@@ -21,7 +21,7 @@ final class ResponseTimeout {
 
     /** Closes the link if its outstanding request has timed out. */
     void check(NodeLink link, long nowNanos) {
-        if (link.askedNanos() != NodeLink.NOT_ASKED && nowNanos - link.askedNanos() >= nanos(link)) {
+        if (nowNanos >= endNanos(link)) {
             long waitedNanos = nanos(link);
             if (!link.isOpen()) {
                 welcomeNanos = Math.min(2 * welcomeNanos, LONGEST_NANOS);

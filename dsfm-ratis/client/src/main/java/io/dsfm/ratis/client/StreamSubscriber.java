@@ -17,8 +17,6 @@ import io.dsfm.ratis.stream.StreamResult;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
-import java.security.SecureRandom;
-import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +53,7 @@ final class StreamSubscriber implements NodeLink.Listener {
     private final StreamEndpoints endpoints;
     private final Routes routes;
     private final GroupPin pin;
-    private final Backoff backoff;
+    private final Backoff backoff = new Backoff(LONGEST_WAIT_NANOS);
     private @Nullable NodeLink link;
     private final ResponseTimeout timeout = new ResponseTimeout();
     /** The id of the current subscription; incremented for each new one. */
@@ -98,7 +96,6 @@ final class StreamSubscriber implements NodeLink.Listener {
         this.onAvailable = onAvailable;
         this.endpoints = new StreamEndpoints(options.addresses());
         this.routes = new Routes(options.addresses());
-        this.backoff = new Backoff(new Random(new SecureRandom().nextLong()), LONGEST_WAIT_NANOS);
         this.pin = new GroupPin(options.groupId());
         this.next = options.from();
         this.disconnectedNanos = ClientClock.nanos();

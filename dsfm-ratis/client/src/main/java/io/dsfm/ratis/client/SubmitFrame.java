@@ -14,8 +14,6 @@ import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.SubmitBatch;
 import io.dsfm.ratis.wire.WireProtocol;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.MessageToByteEncoder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,24 +145,6 @@ final class SubmitFrame {
     private static void writeText(CodedOutputStream out, int field, String value) throws IOException {
         if (!value.isEmpty()) {
             out.writeString(field, value);
-        }
-    }
-
-    /** Encodes each batch into one buffer of the exact size. */
-    static final class Encoder extends MessageToByteEncoder<SubmitFrame> {
-
-        Encoder() {
-            super(SubmitFrame.class);
-        }
-
-        @Override
-        protected ByteBuf allocateBuffer(ChannelHandlerContext context, SubmitFrame frame, boolean preferDirect) {
-            return context.alloc().ioBuffer(frame.sizeBytes());
-        }
-
-        @Override
-        protected void encode(ChannelHandlerContext context, SubmitFrame frame, ByteBuf out) throws IOException {
-            frame.writeTo(out);
         }
     }
 }

@@ -18,7 +18,6 @@ import java.util.Set;
  */
 public record Permission(String name, Set<Right> may, List<String> methods) {
 
-    private static final char ANYTHING = '*';
     private static final String EVERYBODY = "*";
 
     /** Copies the set. */
@@ -64,27 +63,18 @@ public record Permission(String name, Set<Right> may, List<String> methods) {
 
     /** Matches a glob pattern in O(pattern length * text length) time at worst. */
     private static boolean matches(String pattern, String text) {
-        int at = 0;
-        int read = 0;
-        int star = -1;
-        int resume = 0;
-        while (read < text.length()) {
-            if (at < pattern.length() && pattern.charAt(at) == ANYTHING) {
-                star = at++;
-                resume = read;
-            } else if (at < pattern.length() && pattern.charAt(at) == text.charAt(read)) {
-                at++;
-                read++;
-            } else if (star >= 0) {
-                at = star + 1;
-                read = ++resume; // backtrack: the last star consumes one more character
-            } else {
+        String[] literals = pattern.split("\\*", -1);
+        if (literals.length == 1) {
+            return pattern.equals(text);
+        }
+        int end = literals[0].length();
+        for (int i = 1; i < literals.length - 1; i++) {
+            int start = text.indexOf(literals[i], end);
+            if (start < 0) {
                 return false;
             }
+            end = start + literals[i].length();
         }
-        while (at < pattern.length() && pattern.charAt(at) == ANYTHING) {
-            at++;
-        }
-        return at == pattern.length();
+        return text.startsWith(literals[0]) && text.substring(end).endsWith(literals[literals.length - 1]);
     }
 }

@@ -3,7 +3,6 @@ package io.dsfm.ratis.config;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -96,13 +95,9 @@ final class PermissionReader {
     }
 
     private static Set<Right> rights(YamlSection section) {
-        Set<Right> rights = EnumSet.noneOf(Right.class);
         List<String> texts = section.requiredTexts("may", Right.values().length, RIGHT, RIGHT_RULE);
-        for (Right right : Right.values()) {
-            if (texts.contains(right.text())) {
-                rights.add(right);
-            }
-        }
-        return rights;
+        return Arrays.stream(Right.values())
+                .filter(right -> texts.contains(right.text()))
+                .collect(Collectors.toSet());
     }
 }

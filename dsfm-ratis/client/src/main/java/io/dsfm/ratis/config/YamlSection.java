@@ -105,7 +105,7 @@ final class YamlSection {
      * Reads a required list of strings or mappings, omitting invalid items. Returns null if there is no valid list.
      *
      * @param ofText converts a string item
-     * @param ofSection converts a mapping item; returns null if it is invalid
+     * @param ofSection converts a mapping item; returns null if it is invalid. Null to accept only strings
      */
     <T> @Nullable List<T> items(
             String key,
@@ -113,7 +113,7 @@ final class YamlSection {
             Pattern form,
             String accepted,
             Function<String, T> ofText,
-            Function<YamlSection, @Nullable T> ofSection) {
+            @Nullable Function<YamlSection, @Nullable T> ofSection) {
         List<Node> nodes = nodes(key, most, "a list of 1 to " + most + ", each " + accepted);
         if (nodes == null) {
             return null;
@@ -122,7 +122,9 @@ final class YamlSection {
         for (int i = 0; i < nodes.size(); i++) {
             Node node = nodes.get(i);
             String place = key + "[" + i + "]";
-            if (node instanceof MappingNode mapping && !mapping.getValue().isEmpty()) {
+            if (ofSection != null
+                    && node instanceof MappingNode mapping
+                    && !mapping.getValue().isEmpty()) {
                 add(items, ofSection.apply(new YamlSection(path + place + ".", node, outside)));
             } else {
                 String text = matching(node, place, form, accepted);
@@ -145,12 +147,7 @@ final class YamlSection {
 
     /** Reads a required list of strings, omitting invalid items. */
     List<String> requiredTexts(String key, int most, Pattern form, String accepted) {
-        List<Node> nodes = nodes(key, most, "a list of 1 to " + most + ", each " + accepted);
-        List<String> texts = new ArrayList<>();
-        for (int i = 0; nodes != null && i < nodes.size(); i++) {
-            add(texts, matching(nodes.get(i), key + "[" + i + "]", form, accepted));
-        }
-        return texts;
+        return requireNonNullElse(items(key, most, form, accepted, text -> text, null), List.of());
     }
 
     /** Reads the whole section as a map with arbitrary keys, omitting invalid entries. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and matches the subject alternative names of certificates. */
@@ -85,20 +86,15 @@ final class AlternativeNames {
     }
 
     private static List<String> texts(X509Certificate certificate, int kind) {
-        List<String> texts = new ArrayList<>();
         try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            if (names != null) {
-                for (List<?> name : names) {
-                    if (name.get(0).equals(kind) && name.get(1) instanceof String text) {
-                        texts.add(text);
-                    }
-                }
-            }
+            return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                    .flatMap(Collection::stream)
+                    .filter(name -> name.get(0).equals(kind))
+                    .map(name -> (String) name.get(1))
+                    .toList();
         } catch (CertificateParsingException e) {
-            texts.clear(); // a malformed extension counts as no names
+            return List.of(); // a malformed extension counts as no names
         }
-        return texts;
     }
 
     static boolean isAddress(String host) {

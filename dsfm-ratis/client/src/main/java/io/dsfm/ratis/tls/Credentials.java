@@ -23,10 +23,6 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
 
     private static final byte[] PROBE = "probe".getBytes(StandardCharsets.US_ASCII);
 
-    Credentials {
-        chain = List.copyOf(chain);
-    }
-
     /**
      * Loads the files. Rejects a key that does not match the certificate, and a certificate that is not currently
      * valid.
@@ -70,7 +66,7 @@ record Credentials(List<X509Certificate> chain, PrivateKey key) {
                     .findFirst()
                     .orElse(null);
         }
-        return chain;
+        return List.copyOf(chain);
     }
 
     /** Omits the key. */

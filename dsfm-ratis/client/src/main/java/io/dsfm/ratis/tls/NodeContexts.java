@@ -20,12 +20,16 @@ record NodeContexts(
                 own,
                 trust,
                 Validity.of(own.chain(), trust.certificates(), isRequired),
-                ClientTls.build(SslContextBuilder.forClient()
-                        .keyManager(own.key(), own.chain())
-                        .trustManager(trust.manager())
-                        .endpointIdentificationAlgorithm(null)), // the node's URI is verified instead of its host
+                withoutHostCheck(own, trust), // the node's URI is verified instead of its host
                 server(own, trust, ClientAuth.REQUIRE),
                 server(own, trust, isRequired ? ClientAuth.REQUIRE : ClientAuth.NONE));
+    }
+
+    static SslContext withoutHostCheck(Credentials own, Trust trust) {
+        return ClientTls.build(SslContextBuilder.forClient()
+                .keyManager(own.key(), own.chain())
+                .trustManager(trust.manager())
+                .endpointIdentificationAlgorithm(null));
     }
 
     private static SslContext server(Credentials own, Trust trust, ClientAuth clients) {

@@ -10,7 +10,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -101,13 +100,8 @@ public final class NodeTls {
 
     /** A single thread that exits when idle. The number of connections bounds its queue. */
     private static Executor thread(String name) {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory(name, true));
+        var threads = new DefaultThreadFactory(name, true);
+        return new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     }
 
     /**
@@ -225,10 +219,7 @@ public final class NodeTls {
     /** Returns client settings for a group from {@link #amongItself}, without host name verification. */
     public ClientTls clientOfItself() {
         NodeContexts now = contexts.get();
-        return new ClientTls(ClientTls.build(SslContextBuilder.forClient()
-                .keyManager(now.own().key(), now.own().chain())
-                .trustManager(now.trust().manager())
-                .endpointIdentificationAlgorithm(null)));
+        return new ClientTls(NodeContexts.withoutHostCheck(now.own(), now.trust()));
     }
 
     /** Creates the first handler of a connection to another node. Call {@link #requireNode} after the handshake. */
@@ -358,12 +349,9 @@ public final class NodeTls {
     private static X509Certificate certificate(Channel channel) throws IOException {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         try {
-            if (handler.engine().getSession().getPeerCertificates()[0] instanceof X509Certificate certificate) {
-                return certificate;
-            }
+            return (X509Certificate) handler.engine().getSession().getPeerCertificates()[0];
         } catch (SSLPeerUnverifiedException e) {
-            // reported below
+            throw new IOException("no certificate was presented", e);
         }
-        throw new IOException("no certificate was presented");
     }
 }

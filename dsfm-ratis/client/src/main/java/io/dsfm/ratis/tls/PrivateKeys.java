@@ -36,7 +36,7 @@ final class PrivateKeys {
     /** The object identifier id-ecPublicKey. */
     private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
-    private record Element(int tag, ByteBuffer content) {}
+    private record Element(int tag, byte[] content) {}
 
     private PrivateKeys() {}
 
@@ -46,7 +46,7 @@ final class PrivateKeys {
      * @param curve the content of an EC PARAMETERS block, for a SEC1 key that names no curve; empty for none
      */
     static PrivateKey decode(byte[] der, byte[] curve) throws GeneralSecurityException {
-        List<Element> outer = elements(ByteBuffer.wrap(der));
+        List<Element> outer = elements(der);
         List<Element> parts = outer.size() == 1 ? elements(outer.get(0).content()) : List.of();
         if (parts.size() < 2 || parts.get(0).tag() != INTEGER) {
             throw new InvalidKeySpecException("not a private key");
@@ -58,7 +58,7 @@ final class PrivateKeys {
             byte[] named = parts.stream()
                     .filter(part -> part.tag() == PARAMETERS)
                     .findFirst()
-                    .map(part -> bytes(part.content()))
+                    .map(Element::content)
                     .orElse(curve);
             return generate("EC", wrap(element(SEQUENCE, EC, named), der));
         }
@@ -96,7 +96,8 @@ final class PrivateKeys {
         return out.toByteArray();
     }
 
-    private static List<Element> elements(ByteBuffer in) throws InvalidKeySpecException {
+    private static List<Element> elements(byte[] der) throws InvalidKeySpecException {
+        ByteBuffer in = ByteBuffer.wrap(der);
         List<Element> elements = new ArrayList<>();
         try {
             while (in.hasRemaining()) {
@@ -106,18 +107,13 @@ final class PrivateKeys {
                 for (int i = LONG_FORM; i < first; i++) {
                     length = (length << Byte.SIZE) | (in.get() & 0xff);
                 }
-                elements.add(new Element(tag, in.slice(in.position(), length)));
-                in.position(in.position() + length);
+                int start = in.position();
+                in.position(start + length);
+                elements.add(new Element(tag, Arrays.copyOfRange(der, start, in.position())));
             }
-        } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
             throw new InvalidKeySpecException("malformed DER", e);
         }
         return elements;
-    }
-
-    private static byte[] bytes(ByteBuffer content) {
-        byte[] bytes = new byte[content.remaining()];
-        content.duplicate().get(bytes);
-        return bytes;
     }
 }

@@ -11,16 +11,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** The CAs that this side trusts. */
-final class Trust {
-
-    private final X509ExtendedTrustManager manager;
-
-    private final List<X509Certificate> certificates;
-
-    private Trust(TrustManagerFactory factory, List<X509Certificate> certificates) {
-        this.certificates = List.copyOf(certificates);
-        this.manager = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-    }
+record Trust(X509ExtendedTrustManager manager, List<X509Certificate> certificates) {
 
     static Trust load(NamedFile file) throws ConfigException {
         List<X509Certificate> certificates = Pem.certificates(file);
@@ -32,18 +23,10 @@ final class Trust {
             }
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(store);
-            return new Trust(factory, certificates);
+            return new Trust((X509ExtendedTrustManager) factory.getTrustManagers()[0], certificates);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("this JVM cannot create a trust store: file=" + file.path(), e);
         }
-    }
-
-    List<X509Certificate> certificates() {
-        return certificates;
-    }
-
-    X509ExtendedTrustManager manager() {
-        return manager;
     }
 
     /** Checks that peers with the same CAs would accept this chain from both a server and a client. */

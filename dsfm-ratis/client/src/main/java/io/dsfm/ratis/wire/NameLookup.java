@@ -6,7 +6,6 @@ import io.netty.resolver.InetNameResolver;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.Promise;
-import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -18,8 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Runs the JDK's blocking DNS lookups on separate threads, so that an unresponsive name server delays only the
@@ -58,24 +56,18 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
         return new Resolver(executor).asAddressResolver();
     }
 
-    private void find(String host, BiConsumer<@Nullable List<InetAddress>, @Nullable Throwable> then) {
+    private CompletableFuture<List<InetAddress>> find(String host) {
         if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
-            try {
-                then.accept(List.of(InetAddress.getByName(host)), null); // a literal, so no DNS lookup
-            } catch (UnknownHostException e) {
-                then.accept(null, e);
-            }
-            return;
+            return CompletableFuture.supplyAsync(() -> findNow(InetAddress::getAllByName, host), Runnable::run);
         }
-        CompletableFuture<List<InetAddress>> lookup =
-                inFlight.computeIfAbsent(host, name -> CompletableFuture.supplyAsync(() -> findNow(name), threads));
-        lookup.whenComplete((found, failure) -> {
-            inFlight.remove(host, lookup); // the next caller starts a new lookup
-            then.accept(found, failure instanceof CompletionException ? failure.getCause() : failure);
-        });
+        var lookup = inFlight.computeIfAbsent(
+                host, name -> CompletableFuture.supplyAsync(() -> findNow(names, name), threads));
+        // A copy, because a stage that has timed out would skip its action.
+        return lookup.whenComplete((found, failure) -> inFlight.remove(host, lookup))
+                .copy();
     }
 
-    private List<InetAddress> findNow(String host) {
+    private static List<InetAddress> findNow(Names names, String host) {
         try {
             InetAddress[] found = names.find(host);
             if (found.length == 0) {
@@ -95,36 +87,29 @@ final class NameLookup extends AddressResolverGroup<InetSocketAddress> {
 
         @Override
         protected void doResolve(String host, Promise<InetAddress> promise) {
-            find(host, (found, failure) -> settle(promise, found == null ? null : found.get(0), failure));
-            scheduleTimeout(host, promise);
+            settle(host, promise, find(host).thenApply(found -> found.get(0)));
         }
 
         @Override
         protected void doResolveAll(String host, Promise<List<InetAddress>> promise) {
-            find(host, (found, failure) -> settle(promise, found, failure));
-            scheduleTimeout(host, promise);
+            settle(host, promise, find(host));
         }
 
         /** Fails the promise on timeout, so that the caller can report it and retry. The lookup keeps running. */
-        private void scheduleTimeout(String host, Promise<?> promise) {
-            if (promise.isDone()) {
-                return;
-            }
-            Runnable expire = () -> promise.tryFailure(
-                    new UnknownHostException(host + ": DNS lookup timed out after " + timeout.toMillis() + " ms"));
-            ScheduledFuture<?> timer = executor().schedule(expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
-            promise.addListener(done -> timer.cancel(false));
-        }
-
-        private <T> void settle(Promise<T> promise, @Nullable T found, @Nullable Throwable failure) {
-            if (executor().isShutdown()) {
-                return; // no listener can run any more
-            }
-            if (failure == null) {
-                promise.trySuccess(found);
-            } else {
-                promise.tryFailure(failure);
-            }
+        private <T> void settle(String host, Promise<T> promise, CompletableFuture<T> lookup) {
+            lookup.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).whenComplete((found, failure) -> {
+                if (executor().isShutdown()) {
+                    return; // no listener can run any more
+                }
+                if (failure == null) {
+                    promise.trySuccess(found);
+                } else if (failure instanceof TimeoutException) {
+                    promise.tryFailure(new UnknownHostException(
+                            host + ": DNS lookup timed out after " + timeout.toMillis() + " ms"));
+                } else {
+                    promise.tryFailure(failure.getCause());
+                }
+            });
         }
     }
 }

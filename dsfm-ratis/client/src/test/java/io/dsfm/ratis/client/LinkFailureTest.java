@@ -29,7 +29,7 @@ final class LinkFailureTest {
     @Test
     void asksWhetherItIsTheClientPortOnlyBeforeTheWelcome() {
         DecoderException strange = new DecoderException("strange");
-        assertThat(LinkFailure.connected(strange, false)).contains("instead of its client-address");
-        assertThat(LinkFailure.connected(strange, true)).isEqualTo("connection failed: strange");
+        assertThat(NodeLink.describeFailure(strange, false)).contains("instead of its client-address");
+        assertThat(NodeLink.describeFailure(strange, true)).isEqualTo("connection failed: strange");
     }
 }
