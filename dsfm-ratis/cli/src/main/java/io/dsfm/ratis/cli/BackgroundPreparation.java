@@ -149,14 +149,10 @@ final class BackgroundPreparation implements AutoCloseable {
     /** Cancels the steps, and waits briefly for them to clean up. */
     @Override
     public void close() {
-        Thread started;
-        synchronized (this) {
-            cancel();
-            started = thread;
-        }
+        cancel(); // the thread cannot change after this
         try {
-            if (started != null) {
-                started.join(CLEANUP_MILLIS);
+            if (thread != null) {
+                thread.join(CLEANUP_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

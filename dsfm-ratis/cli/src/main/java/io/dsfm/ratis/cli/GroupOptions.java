@@ -262,12 +262,10 @@ final class GroupOptions {
 
     /** Returns the time left until the deadline; always positive. */
     synchronized Duration left() {
-        long now = System.nanoTime();
         if (!isStarted) {
-            isStarted = true;
-            startNanos = now;
+            restartDeadline();
         }
-        Duration left = deadline.minusNanos(now - startNanos);
+        Duration left = deadline.minusNanos(System.nanoTime() - startNanos);
         return left.compareTo(LEAST) < 0 ? LEAST : left;
     }
 

@@ -68,6 +68,11 @@ final class MemberCommand extends DsfmCommand {
         }
     }
 
+    private abstract static class OfMember extends GroupCommand {
+        @Parameters(paramLabel = "NODE", description = "The node id.")
+        String node;
+    }
+
     @Command(
             name = "add",
             description = {
@@ -75,10 +80,7 @@ final class MemberCommand extends DsfmCommand {
                 "Start the node with 'dsfm node --join' first. The command returns once the node has replicated the log. A learner does not vote until 'dsfm member promote'.",
                 "The command waits as long as the node makes progress. The change continues even if the command times out."
             })
-    static final class Add extends GroupCommand {
-
-        @Parameters(paramLabel = "NODE", description = "The node id.")
-        private String node;
+    static final class Add extends OfMember {
 
         @Mixin
         private MemberAddresses addresses;
@@ -102,10 +104,7 @@ final class MemberCommand extends DsfmCommand {
     }
 
     @Command(name = "promote", description = "Promotes a learner to voter, as soon as it has caught up.")
-    static final class Promote extends GroupCommand {
-
-        @Parameters(paramLabel = "NODE", description = "The node id.")
-        private String node;
+    static final class Promote extends OfMember {
 
         @Override
         public Integer call() throws Exception {
@@ -121,10 +120,7 @@ final class MemberCommand extends DsfmCommand {
                 "Changes the addresses of a member.",
                 "First put the new addresses in the node's own configuration and restart it."
             })
-    static final class SetAddresses extends GroupCommand {
-
-        @Parameters(paramLabel = "NODE", description = "The node id.")
-        private String node;
+    static final class SetAddresses extends OfMember {
 
         @Option(names = "--raft-address", paramLabel = "HOST:PORT", description = "The new address for other nodes.")
         private @Nullable HostPort raft;
@@ -157,10 +153,7 @@ final class MemberCommand extends DsfmCommand {
                 "If the node is the leader, leadership is transferred first. Its data is left in place; delete the data before adding the node again.",
                 "Repeating a removal succeeds. An id that the leader does not remember as a member is an error."
             })
-    static final class Remove extends GroupCommand {
-
-        @Parameters(paramLabel = "NODE", description = "The node id.")
-        private String node;
+    static final class Remove extends OfMember {
 
         @Override
         public Integer call() throws Exception {

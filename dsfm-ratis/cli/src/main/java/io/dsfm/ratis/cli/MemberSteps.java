@@ -58,13 +58,8 @@ final class MemberSteps {
         if (isInside) {
             requireReachable(node, addresses.client);
         }
-        MemberRequest request = request(MemberAction.ADD_MEMBER, node)
-                .setRaftAddress(addresses.raft.toString())
-                .setClientAddress(addresses.client.toString())
-                .setHttpAddress(text(addresses.http))
-                .setObserver(isObserver)
-                .build();
-        new MemberChange(group, request, Objects::nonNull).make();
+        var request = request(MemberAction.ADD_MEMBER, node, addresses.raft, addresses.client, addresses.http);
+        new MemberChange(group, request.setObserver(isObserver).build(), Objects::nonNull).make();
         String problem = isInside ? "" : reachPatiently(node, addresses.client);
         if (!problem.isEmpty()) {
             throw CommandException.failed(node + " was added without a vote, but does not answer at client-address "
@@ -88,8 +83,7 @@ final class MemberSteps {
     private static void requireSame(MemberStatus existing, MemberAddresses addresses, boolean isObserver)
             throws CommandException {
         String is = existing.getNode() + " is already a member, so nothing was changed: ";
-        if (!existing.getRaftAddress().equals(addresses.raft.toString())
-                || !existing.getClientAddress().equals(addresses.client.toString())) {
+        if (!isAt(addresses.raft, existing.getRaftAddress()) || !isAt(addresses.client, existing.getClientAddress())) {
             throw CommandException.failed(is + "raft-address=" + existing.getRaftAddress() + ", client-address="
                     + existing.getClientAddress() + "; if it has moved, use 'dsfm member set'");
         }
@@ -109,11 +103,7 @@ final class MemberSteps {
         if (client != null) {
             requireReachable(node, client);
         }
-        MemberRequest request = request(MemberAction.SET_MEMBER, node)
-                .setRaftAddress(text(raft))
-                .setClientAddress(text(client))
-                .setHttpAddress(text(http))
-                .build();
+        var request = request(MemberAction.SET_MEMBER, node, raft, client, http).build();
         Predicate<@Nullable MemberStatus> hasMoved = member -> member != null
                 && isAt(raft, member.getRaftAddress())
                 && isAt(client, member.getClientAddress())
@@ -123,10 +113,6 @@ final class MemberSteps {
 
     private static boolean isAt(@Nullable HostPort wanted, String address) {
         return wanted == null || wanted.toString().equals(address);
-    }
-
-    private static String text(@Nullable HostPort address) {
-        return address == null ? "" : address.toString();
     }
 
     /** Checks that the node answers at the client address, because clients will be redirected there. */
@@ -160,15 +146,14 @@ final class MemberSteps {
      * @return false if it was already a voter
      */
     boolean promote(String node) throws Exception {
-        Optional<Boolean> promoted = tryPromote(node, List.of(NOT_CAUGHT_UP));
-        while (promoted.isEmpty()) {
-            Thread.sleep(GroupLeader.PAUSE_MILLIS);
+        Optional<Boolean> promoted;
+        do {
             promoted = tryPromote(node, List.of(NOT_CAUGHT_UP));
-        }
+        } while (promoted.isEmpty());
         return promoted.get();
     }
 
-    /** Tries a promotion. Returns empty if it is refused for one of the given transient reasons. */
+    /** Tries a promotion. Pauses and returns empty if it is refused for one of the given transient reasons. */
     private Optional<Boolean> tryPromote(String node, List<String> transientReasons) throws Exception {
         try {
             MemberRequest request = request(MemberAction.PROMOTE_MEMBER, node).build();
@@ -178,6 +163,7 @@ final class MemberSteps {
             if (!isTransient || GroupLeader.isOver(group)) {
                 throw e;
             }
+            Thread.sleep(GroupLeader.PAUSE_MILLIS);
             return Optional.empty();
         }
     }
@@ -248,11 +234,7 @@ final class MemberSteps {
             List<MemberStatus> now = members();
             switch (ReplacementStep.next(find(now, old), find(now, node), votes)) {
                 case ADD -> add(node, addresses, isObserver);
-                case PROMOTE -> {
-                    if (tryPromote(node, List.of(NOT_CAUGHT_UP, TOO_FEW)).isEmpty()) {
-                        Thread.sleep(GroupLeader.PAUSE_MILLIS);
-                    }
-                }
+                case PROMOTE -> tryPromote(node, List.of(NOT_CAUGHT_UP, TOO_FEW));
                 case REMOVE -> remove(old);
                 case NONE -> {
                     return isChanged;
@@ -297,5 +279,17 @@ final class MemberSteps {
 
     private static MemberRequest.Builder request(MemberAction action, String node) {
         return MemberRequest.newBuilder().setAction(action).setNode(node);
+    }
+
+    private static MemberRequest.Builder request(
+            MemberAction action,
+            String node,
+            @Nullable HostPort raft,
+            @Nullable HostPort client,
+            @Nullable HostPort http) {
+        return request(action, node)
+                .setRaftAddress(Objects.toString(raft, ""))
+                .setClientAddress(Objects.toString(client, ""))
+                .setHttpAddress(Objects.toString(http, ""));
     }
 }

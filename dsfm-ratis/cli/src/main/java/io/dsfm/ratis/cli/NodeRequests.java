@@ -92,25 +92,19 @@ final class NodeRequests {
 
     private static <T> NodeAnswer<T> ask(
             NodeAddress node, NodeConnector connector, String groupId, Duration deadline, Request<T> request) {
+        NodeAddress named = node;
         try (NodeClient client = connector.connect(node.address(), deadline)) {
-            String name = client.welcome().getNode();
-            NodeAddress named = new NodeAddress(name, node.address());
+            named = new NodeAddress(client.welcome().getNode(), node.address());
             String mismatch = GroupIds.mismatch(client.welcome(), groupId);
             return mismatch == null
-                    ? answer(named, request.send(client))
+                    ? new NodeAnswer<>(named, request.send(client).join(), "", ExitCode.OK)
                     : new NodeAnswer<>(named, null, mismatch, ExitCode.FAILED);
         } catch (RefusedException e) {
             return new NodeAnswer<>(node, null, String.valueOf(e.getMessage()), ExitCode.UNREACHABLE);
-        }
-    }
-
-    private static <T> NodeAnswer<T> answer(NodeAddress node, CompletableFuture<T> pending) {
-        try {
-            return new NodeAnswer<>(node, pending.join(), "", ExitCode.OK);
         } catch (CompletionException e) {
             if (e.getCause() instanceof GroupClientException failure) {
                 String reason = String.valueOf(failure.getMessage());
-                return new NodeAnswer<>(node, null, reason, FailureReport.exitCode(failure));
+                return new NodeAnswer<>(named, null, reason, FailureReport.exitCode(failure));
             }
             throw e;
         }

@@ -6,8 +6,6 @@ import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Shuts the node down gracefully on SIGTERM or SIGINT and exits with 0. By default the JVM would exit with 143 after
@@ -64,36 +62,29 @@ final class NodeShutdown implements AutoCloseable {
     }
 
     private void stop() {
-        CountDownLatch closed = new CountDownLatch(1);
-        Daemons.start("dsfm-close", () -> closeNode(closed));
+        Daemons.start("dsfm-close", this::closeNode);
         try {
-            if (!closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                halt(ExitCode.FAILED, "the node did not stop in time: waited=" + timeout.toSeconds() + "s");
-            }
+            Thread.sleep(timeout.toMillis());
+            halt(ExitCode.FAILED, "the node did not stop in time: waited=" + timeout.toSeconds() + "s");
         } catch (InterruptedException e) {
             halt(ExitCode.FAILED, "interrupted during shutdown");
         }
-        halt(ExitCode.OK, "");
     }
 
-    private void closeNode(CountDownLatch closed) {
+    private void closeNode() {
         try {
             node.close();
-        } catch (ConfigException | DamagedDataException | NodeStartException e) {
-            halt(
-                    FailureReport.exitCode(e),
-                    String.valueOf(e.getMessage())); // from a startup that was still in progress
+            Runtime.getRuntime().halt(ExitCode.OK.code());
+        } catch (ConfigException | DamagedDataException | NodeStartException startupFailure) {
+            halt(FailureReport.exitCode(startupFailure), String.valueOf(startupFailure.getMessage()));
         } catch (Exception e) {
             halt(ExitCode.FAILED, "graceful shutdown failed: " + e);
         }
-        closed.countDown();
     }
 
     /** Uses {@code halt}, because {@code exit} would wait for the hook that is calling it. */
     private void halt(ExitCode exitCode, String message) {
-        if (!message.isEmpty()) {
-            err.println("dsfm node: " + message);
-        }
+        err.println("dsfm node: " + message);
         Runtime.getRuntime().halt(exitCode.code());
     }
 }

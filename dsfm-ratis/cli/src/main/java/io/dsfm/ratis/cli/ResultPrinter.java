@@ -69,10 +69,10 @@ final class ResultPrinter {
     private void printAll() {
         try {
             for (CompletableFuture<Result> result = pending.take(); result != END; result = pending.take()) {
+                Throwable failure = await(result);
                 if (broken == null) {
-                    tryPrint(result);
+                    tryPrint(result, failure);
                 } else {
-                    count(result);
                     missing++;
                 }
             }
@@ -81,9 +81,10 @@ final class ResultPrinter {
         }
     }
 
-    private void tryPrint(CompletableFuture<Result> result) {
+    private void tryPrint(CompletableFuture<Result> result, @Nullable Throwable failure) {
         try {
-            print(result);
+            out.println(
+                    failure == null ? text.line(result.join()) : text.failure(String.valueOf(failure.getMessage())));
             if (pending.isEmpty() || pending.peek() == END) {
                 out.flush();
             }
@@ -97,29 +98,18 @@ final class ResultPrinter {
         }
     }
 
-    private void print(CompletableFuture<Result> result) {
-        try {
-            out.println(text.line(result.join()));
-        } catch (CompletionException e) {
-            out.println(text.failure(String.valueOf(onFailure(e).getMessage())));
-        }
-    }
-
-    /** Waits for a result that cannot be printed. */
-    private void count(CompletableFuture<Result> result) {
+    /** Waits for a result, and returns its failure or null. */
+    private @Nullable Throwable await(CompletableFuture<Result> result) {
         try {
             result.join();
+            return null;
         } catch (CompletionException e) {
-            onFailure(e);
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            var failed = cause instanceof IllegalArgumentException ? ExitCode.FAILED : FailureReport.exitCode(cause);
+            if (failed.code() > exitCode.code()) {
+                exitCode = failed;
+            }
+            return cause;
         }
-    }
-
-    private Throwable onFailure(CompletionException failure) {
-        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        ExitCode failed = cause instanceof IllegalArgumentException ? ExitCode.FAILED : FailureReport.exitCode(cause);
-        if (failed.code() > exitCode.code()) {
-            exitCode = failed;
-        }
-        return cause;
     }
 }

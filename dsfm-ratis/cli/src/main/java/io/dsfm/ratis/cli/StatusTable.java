@@ -20,39 +20,17 @@ import picocli.CommandLine.Help.Ansi;
 final class StatusTable {
 
     private static final String NONE = "-";
+    private static final String NODE_COLUMNS =
+            "NODE ADDRESS ROLE >TERM LEADER >LOG >COMMIT >APPLIED >RELEASED >SEQUENCE >SNAPSHOT >SESSIONS >CLIENTS >UPTIME";
+    private static final String INSTANCE_COLUMNS =
+            "NODE ># VARIANT STATE >APPLIED >SEQUENCE DIGEST >WINS >DUPLICATES >LEAD-P50 >LEAD-P99 >BEHIND";
 
     private StatusTable() {}
 
     static List<String> lines(List<NodeAnswer<Status>> answers, Ansi ansi) {
         List<String> lines = new ArrayList<>();
-        TextTable nodes = new TextTable(
-                "NODE",
-                "ADDRESS",
-                "ROLE",
-                ">TERM",
-                "LEADER",
-                ">LOG",
-                ">COMMIT",
-                ">APPLIED",
-                ">RELEASED",
-                ">SEQUENCE",
-                ">SNAPSHOT",
-                ">SESSIONS",
-                ">CLIENTS",
-                ">UPTIME");
-        TextTable instances = new TextTable(
-                "NODE",
-                ">#",
-                "VARIANT",
-                "STATE",
-                ">APPLIED",
-                ">SEQUENCE",
-                "DIGEST",
-                ">WINS",
-                ">DUPLICATES",
-                ">LEAD-P50",
-                ">LEAD-P99",
-                ">BEHIND");
+        TextTable nodes = new TextTable(NODE_COLUMNS.split(" "));
+        TextTable instances = new TextTable(INSTANCE_COLUMNS.split(" "));
         for (NodeAnswer<Status> answer : answers) {
             Status status = answer.value();
             if (status == null) {

@@ -41,15 +41,15 @@ final class OwnArtifacts {
         }
     }
 
-    /** Returns a jar that the build has bundled. Before packaging, as in DSFM's own tests, it is on the class path. */
-    static byte[] bundledJar(String artifact, String classFile) throws IOException {
+    /** Returns the jar that the build has bundled, or else the one on the class path. */
+    static byte[] jar(String artifact, String classFile) throws IOException {
         try (InputStream in = OwnArtifacts.class.getResourceAsStream("artifacts/" + artifact + ".jar")) {
             return in == null ? loadedJar(classFile) : in.readAllBytes();
         }
     }
 
     /** Returns the jar on the class path that holds the class file. A class directory is packed into a jar. */
-    static byte[] loadedJar(String classFile) throws IOException {
+    private static byte[] loadedJar(String classFile) throws IOException {
         URL url = OwnArtifacts.class.getResource("/" + classFile);
         if (url == null) {
             throw new IOException("a DSFM jar is missing from the class path: class=" + classFile);

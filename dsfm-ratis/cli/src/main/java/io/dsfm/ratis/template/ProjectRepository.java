@@ -39,28 +39,22 @@ final class ProjectRepository {
     ProjectRepository(Sample sample, String ownVersion) throws IOException {
         this.ownVersion = ownVersion;
         poms.put(API, API_POM.formatted(API, ownVersion));
-        jars.put(API, OwnArtifacts.loadedJar("io/dsfm/statemachine/StateMachine.class"));
+        jars.put(API, OwnArtifacts.jar(API, "io/dsfm/statemachine/StateMachine.class"));
         if (sample.isService()) {
             poms.put("dsfm-parent", OwnArtifacts.pom(""));
-            addBundled("dsfm-service", "dsfm-ratis/service/", "io/dsfm/service/Rejection.class");
-            addBundled("dsfm-service-disk", "dsfm-ratis/service-disk/", "io/dsfm/service/disk/DiskEngine.class");
-            addClient();
+            add("dsfm-service", "dsfm-ratis/service/", "io/dsfm/service/Rejection.class");
+            add("dsfm-service-disk", "dsfm-ratis/service-disk/", "io/dsfm/service/disk/DiskEngine.class");
+            if (OwnArtifacts.isShaded()) {
+                poms.put("dsfm-shaded-parent", OwnArtifacts.pom("dsfm-ratis/shaded/"));
+            }
+            String module = OwnArtifacts.isShaded() ? "dsfm-ratis/shaded/client/" : "dsfm-ratis/client/";
+            add(client(), module, "io/dsfm/ratis/client/GroupClient.class");
         }
     }
 
-    private void addBundled(String artifact, String module, String classFile) throws IOException {
+    private void add(String artifact, String module, String classFile) throws IOException {
         poms.put(artifact, OwnArtifacts.pom(module));
-        jars.put(artifact, OwnArtifacts.bundledJar(artifact, classFile));
-    }
-
-    private void addClient() throws IOException {
-        if (OwnArtifacts.isShaded()) {
-            poms.put("dsfm-shaded-parent", OwnArtifacts.pom("dsfm-ratis/shaded/"));
-        }
-        poms.put(
-                client(),
-                OwnArtifacts.pom(OwnArtifacts.isShaded() ? "dsfm-ratis/shaded/client/" : "dsfm-ratis/client/"));
-        jars.put(client(), OwnArtifacts.loadedJar("io/dsfm/ratis/client/GroupClient.class"));
+        jars.put(artifact, OwnArtifacts.jar(artifact, classFile));
     }
 
     /** Returns the artifact id of the client that this program runs with, which is the only one that it can copy. */

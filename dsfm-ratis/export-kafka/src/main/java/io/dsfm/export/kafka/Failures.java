@@ -4,7 +4,6 @@ import io.dsfm.export.SinkException;
 import io.dsfm.export.SinkException.Kind;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
@@ -120,11 +119,11 @@ final class Failures {
 
     /** Whether the failure or one of its causes has one of the types. */
     static boolean has(Exception failure, Class<?>... types) {
-        return causes(failure).stream().anyMatch(cause -> Stream.of(types).anyMatch(type -> type.isInstance(cause)));
+        return causes(failure).anyMatch(cause -> Stream.of(types).anyMatch(type -> type.isInstance(cause)));
     }
 
     private static String describe(Exception failure) {
-        return causes(failure).stream()
+        return causes(failure)
                 .filter(cause -> !(cause instanceof ExecutionException))
                 .filter(cause -> cause.getCause() == null
                         || !String.valueOf(cause.getMessage()).matches(CONSTRUCTOR))
@@ -134,9 +133,7 @@ final class Failures {
                 .collect(Collectors.joining(": "));
     }
 
-    private static List<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(CAUSES_MAX)
-                .toList();
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX);
     }
 }

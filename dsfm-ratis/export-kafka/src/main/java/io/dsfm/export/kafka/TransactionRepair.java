@@ -33,12 +33,7 @@ final class TransactionRepair {
     private final List<TopicPartition> partitions;
 
     /** What a partition and, slightly later, the coordinator know about the export's producer. */
-    private record Views(ProducerState partition, TransactionDescription coordinator) {
-
-        boolean isHanging() {
-            return partition.currentTransactionStartOffset().isPresent();
-        }
-    }
+    private record Views(ProducerState partition, TransactionDescription coordinator) {}
 
     TransactionRepair(Admin admin, String transactionalId, Topics topics) {
         this.admin = admin;
@@ -70,10 +65,11 @@ final class TransactionRepair {
      * blocks consumers until the producer ends another transaction there.
      */
     List<TopicPartition> hanging() throws ExecutionException, InterruptedException {
-        List<TopicPartition> hanging = describe().entrySet().stream()
-                .filter(views -> views.getValue().isHanging())
-                .map(Map.Entry::getKey)
-                .toList();
+        Map<TopicPartition, Views> found = describe();
+        found.values()
+                .removeIf(views ->
+                        views.partition().currentTransactionStartOffset().isEmpty());
+        List<TopicPartition> hanging = List.copyOf(found.keySet());
         if (!hanging.isEmpty()) {
             LOG.warn("Kafka has lost the end of a transaction, aborting it: partitions={}", hanging);
         }

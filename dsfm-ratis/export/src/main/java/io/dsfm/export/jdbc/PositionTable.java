@@ -21,6 +21,8 @@ final class PositionTable {
     private static final List<String> COLUMNS =
             List.of("name", "epoch", "owner", "revision", "group_id", "sequence", "chain_digest", "last_event");
     private static final String LOCK_TIMEOUT = "55P03";
+    private static final String INSERT =
+            "INSERT INTO {table} ({name}, {epoch}, {revision}, {sequence}, {last_event}) VALUES (?, 0, 0, 0, 0)";
 
     private final Table table;
     private final Session session;
@@ -98,20 +100,12 @@ final class PositionTable {
                 COLUMNS);
         if (!session.transact(this::hasRow)) {
             try {
-                session.transact(this::insertRow);
+                session.transact(() -> table.run(INSERT, name));
             } catch (SQLException e) {
                 if (!session.transact(this::hasRow)) { // otherwise another exporter was faster
                     throw e;
                 }
             }
-        }
-    }
-
-    private int insertRow() throws SQLException {
-        String sql =
-                "INSERT INTO {table} ({name}, {epoch}, {revision}, {sequence}, {last_event}) VALUES (?, 0, 0, 0, 0)";
-        try (PreparedStatement insert = table.prepare(sql, name)) {
-            return insert.executeUpdate();
         }
     }
 
@@ -126,7 +120,10 @@ final class PositionTable {
     Row fence(Contents contents) throws SQLException, SinkException {
         epoch = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         Session.Work<Row> fence = () -> {
-            setEpoch();
+            if (session.dialect == Dialect.POSTGRESQL) {
+                session.execute("SET LOCAL lock_timeout = '1s'");
+            }
+            table.run("UPDATE {table} SET {epoch} = ?, {revision} = {revision} + 1 WHERE {name} = ?", epoch, name);
             Row row = read();
             contents.verify(row.lastEvent());
             return row;
@@ -146,16 +143,6 @@ final class PositionTable {
         return session.transact(fence);
     }
 
-    private void setEpoch() throws SQLException {
-        if (session.dialect == Dialect.POSTGRESQL) {
-            session.execute("SET LOCAL lock_timeout = '1s'");
-        }
-        try (PreparedStatement update = table.prepare(
-                "UPDATE {table} SET {epoch} = ?, {revision} = {revision} + 1 WHERE {name} = ?", epoch, name)) {
-            update.executeUpdate();
-        }
-    }
-
     /**
      * Ends the session of an exporter that is frozen or cut off within a transaction. PostgreSQL's own timeouts miss one
      * that stopped while sending a statement. A row's {@code xmax} is the transaction that is updating it.
@@ -164,9 +151,7 @@ final class PositionTable {
         String sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = session_user"
                 + " AND application_name = current_setting('application_name')"
                 + " AND backend_xid = (SELECT xmax FROM {table} WHERE {name} = ?)";
-        try (PreparedStatement terminate = table.prepare(sql, name)) {
-            return terminate.execute();
-        }
+        return table.run(sql, name);
     }
 
     /** Stores the row in the current transaction, unless another exporter has started an epoch. */

@@ -77,6 +77,13 @@ final class Table {
         return statement;
     }
 
+    /** Runs a statement in the current transaction. */
+    boolean run(String template, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = prepare(template, parameters)) {
+            return statement.execute();
+        }
+    }
+
     /** Runs a statement in a transaction of its own. */
     void execute(String template) throws SQLException, SinkException {
         session.transact(() -> session.execute(sql(template)));
