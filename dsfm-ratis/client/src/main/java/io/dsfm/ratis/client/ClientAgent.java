@@ -405,7 +405,7 @@ final class ClientAgent implements NodeLink.Listener {
             written = true;
         }
         while (link.isWritable()) {
-            Query query = queries.next(link.welcome().getSupportsVouchers());
+            Query query = queries.next(link.welcome());
             if (query == null) {
                 break;
             }

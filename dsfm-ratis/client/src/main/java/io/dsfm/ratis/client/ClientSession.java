@@ -135,17 +135,24 @@ final class ClientSession {
     }
 
     void add(Request request) {
-        byte[] input = request.input;
         if (loss != null) {
             fail(request, loss.exception(request));
-        } else if (input != null && input.length > leader.getMaxInputBytes()) {
-            String what =
-                    "input too long: sizeBytes=" + input.length + ", accepted: up to " + leader.getMaxInputBytes();
-            fail(request, new RefusedException(RefusedException.Reason.TOO_LARGE, what + ", executed=no"));
+        } else if (isTooLong(request)) {
+            fail(request, new RefusedException(RefusedException.Reason.TOO_LARGE, tooLong(request) + ", executed=no"));
         } else {
             waiting.add(request);
             earliestDeadlineNanos = Math.min(earliestDeadlineNanos, request.deadlineNanos);
         }
+    }
+
+    /** The leader closes a connection that sends an oversized frame, so resending one would stall all other requests. */
+    private boolean isTooLong(Request request) {
+        return request.input != null && request.input.length > leader.getMaxInputBytes();
+    }
+
+    private String tooLong(Request request) {
+        return "input too long: sizeBytes=" + requireNonNull(request.input).length + ", accepted: up to "
+                + leader.getMaxInputBytes();
     }
 
     /**
@@ -168,7 +175,9 @@ final class ClientSession {
                 numbers.add(waiting.remove());
                 continue;
             }
-            if (!leader.getSupportsKeys() && !request.key.isEmpty() && !request.hasFailed()) {
+            if (isTooLong(request)) { // it was added before this leader was known
+                fail(request, request.failure(RefusedException.Reason.TOO_LARGE, tooLong(request)));
+            } else if (!leader.getSupportsKeys() && !request.key.isEmpty() && !request.hasFailed()) {
                 fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_KEYS));
             } else if (!leader.getSupportsVouchers() && !request.voucher.isEmpty() && !request.hasFailed()) {
                 fail(request, request.failure(RefusedException.Reason.KEYS_UNSUPPORTED, NO_VOUCHERS));

@@ -6,6 +6,7 @@ import io.dsfm.ratis.proto.Answer;
 import io.dsfm.ratis.proto.Query;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.Welcome;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -48,11 +49,17 @@ final class QueryTracker {
 
     /** Returns the next query and marks it as sent; null if there is nothing to send. */
     @Nullable
-    Query next(boolean supportsVouchers) {
+    Query next(Welcome leader) {
         while (!toSend.isEmpty()) {
             long id = toSend.remove();
             PendingQuery pending = unanswered.get(id);
-            if (pending != null && !supportsVouchers && !pending.voucher.isEmpty()) {
+            if (pending != null && pending.query.length > leader.getMaxInputBytes()) {
+                unanswered.remove(id); // an oversized frame would close the connection each time it is resent
+                pending.completeExceptionally(new RefusedException(
+                        RefusedException.Reason.TOO_LARGE,
+                        "query too long: sizeBytes=" + pending.query.length + ", accepted: up to "
+                                + leader.getMaxInputBytes()));
+            } else if (pending != null && !leader.getSupportsVouchers() && !pending.voucher.isEmpty()) {
                 unanswered.remove(id);
                 pending.completeExceptionally(
                         new RefusedException(RefusedException.Reason.KEYS_UNSUPPORTED, ClientSession.NO_VOUCHERS));
