@@ -44,6 +44,10 @@ public final class CallerPolicy {
         this.isSecret = isSecret;
     }
 
+    public boolean isOn() {
+        return isOn;
+    }
+
     /** Returns the methods that any permission names. */
     public Set<String> reserved() {
         return reserved;

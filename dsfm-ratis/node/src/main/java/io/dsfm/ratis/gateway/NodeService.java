@@ -72,6 +72,11 @@ public interface NodeService {
         return client;
     }
 
+    /** Whether this node records callers. */
+    default boolean hasCallers() {
+        return false;
+    }
+
     /** See {@link CallerPolicy#isGenuine}. */
     default boolean isGenuine(String voucher) {
         return false;

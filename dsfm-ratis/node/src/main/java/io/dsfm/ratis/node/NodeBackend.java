@@ -146,6 +146,11 @@ final class NodeBackend implements NodeService {
     }
 
     @Override
+    public boolean hasCallers() {
+        return parts.callers.isOn();
+    }
+
+    @Override
     public boolean isGenuine(String voucher) {
         return parts.callers.isGenuine(voucher);
     }
