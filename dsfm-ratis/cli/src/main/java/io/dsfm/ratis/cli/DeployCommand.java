@@ -119,7 +119,7 @@ final class DeployCommand extends SwitchCommand {
             print("the group already runs this jar as version " + staged.getVersion());
             return;
         }
-        String next = "Go on with 'dsfm deploy " + jar + " --activate', or stop with 'dsfm deploy --abandon'.";
+        String next = "Activate it with 'dsfm deploy " + jar + " --activate', or cancel with 'dsfm deploy --abandon'.";
         if (!isWithoutShadow) {
             print("version " + staged.getVersion() + " runs as a shadow");
             awaitShadows();
@@ -133,7 +133,7 @@ final class DeployCommand extends SwitchCommand {
             throw new CommandException(
                     e.exitCode(),
                     e.getMessage() + System.lineSeparator()
-                            + "Repeat the command, deploy a corrected jar, or stop with 'dsfm deploy --abandon'.",
+                            + "Repeat the command, deploy a corrected jar, or cancel with 'dsfm deploy --abandon'.",
                     e);
         }
         if (mayAsk && isConfirmed(staged.getVersion())) {
@@ -213,7 +213,7 @@ final class DeployCommand extends SwitchCommand {
         return ask(client -> client.deploy(request));
     }
 
-    /** Asks all nodes, and goes on without those that are down. Any refusal ends the command. */
+    /** Asks all nodes, and skips those that are down. Any refusal ends the command. */
     private <T> List<T> ask(NodeRequests.Request<T> request) throws Exception {
         List<NodeAnswer<Optional<T>>> answers = NodeRequests.ask(
                 nodes,
@@ -237,7 +237,7 @@ final class DeployCommand extends SwitchCommand {
                 String detail = answer.reason().replaceFirst("(?s).*?detail=(.*), leader=.*", "$1");
                 throw new CommandException(ExitCode.FAILED, answer.address() + ": " + detail);
             } else {
-                printError("warning: going on without " + answer.address() + ": " + answer.reason());
+                printError("warning: skipping " + answer.address() + ": " + answer.reason());
             }
         }
         if (replies.isEmpty()) {

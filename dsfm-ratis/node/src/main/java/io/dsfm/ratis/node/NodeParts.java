@@ -136,6 +136,9 @@ final class NodeParts {
     /** Whether shutdown should flush the log: Ratis has started, and the node has not failed. */
     private volatile boolean shouldFlush;
 
+    /** The version whose unknown methods the ticker has logged. */
+    private int methodsCheckedVersion;
+
     /** Creates the components without starting them. {@code onRemoved} runs if the group removes this node. */
     NodeParts(
             NodeLifecycle lifecycle,
@@ -288,9 +291,18 @@ final class NodeParts {
         return usage.hasRoomUnder(older) || !compactKeySupport.isSupported() ? older : limits;
     }
 
-    /** Describes the methods that permissions name and the active version lacks. */
+    /**
+     * Describes the methods that permissions name and the active version lacks. Only the restored state names a deployed
+     * jar, and a replay passes through old versions, so a node cannot tell until it has caught up.
+     */
     List<String> unknownMethods() {
-        return MethodCheck.warnings(callers.reserved(), () -> builds.schema(versions.version()));
+        if (callers.reserved().isEmpty() || !peers.catchUp.isCaughtUp() || !execution.isFit()) {
+            return List.of();
+        }
+        int version = versions.version();
+        return builds.providers(version).isEmpty()
+                ? List.of()
+                : MethodCheck.warnings(callers.reserved(), builds.schema(version));
     }
 
     private Settings settings() {
@@ -347,12 +359,16 @@ final class NodeParts {
                 Optional.ofNullable(surroundings.tls()).ifPresent(NodeTls::poll);
                 housekeeping.run();
             }
+            if (methodsCheckedVersion != versions.version() && peers.catchUp.isCaughtUp()) {
+                methodsCheckedVersion = versions.version();
+                unknownMethods().forEach(LOG::warn);
+            }
         };
         peers.ticker.start(tick -> peerEvents.onTick(tick, slowTasks));
         inputPath.start();
         shadows = Shadows.start(config, builds.shadows(), builds.of(0), execution.feed(), store);
         deployment.start(shadows);
-        unknownMethods().forEach(LOG::warn);
+
         registerMetrics();
         Gateway gateway = ports.open(this);
         restore.start();

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 
 /**
  * Checks the methods that permissions name, because a misspelled one leaves the real one open. It only warns: a node must
@@ -21,8 +20,8 @@ public final class MethodCheck {
     private MethodCheck() {}
 
     /** Describes each named method that the schema lacks. */
-    public static List<String> warnings(Set<String> named, Supplier<byte[]> schema) {
-        Set<String> known = named.isEmpty() ? Set.of() : methods(schema.get());
+    public static List<String> warnings(Set<String> named, byte[] schema) {
+        Set<String> known = methods(schema);
         return named.stream()
                 .filter(name -> !known.contains(name))
                 .map(name -> "'permissions' names an unknown method: method=" + name + NearestWord.hint(name, known)

@@ -11,6 +11,9 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.Network;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.Permission;
+import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.config.Tokens;
 import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.jar.Fingerprint;
 import io.dsfm.ratis.jar.LedgerRelease;
@@ -31,6 +34,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -226,6 +230,9 @@ final class DeployTest extends VersionedGroup {
             assertThatThrownBy(() -> stage(group, node, new byte[1], "text")).hasMessageContaining("invalid SHA-256");
             assertThatThrownBy(() -> stage(group, node, jar(2, "stillborn")))
                     .hasMessageContainingAll("cannot be created", "injected");
+            Path folder = group.config(node).dataDirectory().resolve(StoredJar.FOLDER);
+            Files.createDirectory(folder.resolve(StoredJar.sha256(jar(2, "")) + ".part"));
+            assertThatThrownBy(() -> stage(group, node, jar(2, ""))).hasMessageContaining("cannot store the jar");
 
             deploy(group, jar(2, ""));
             Path rebuilt = Files.copy(jar(2, ""), directory.resolve("rebuilt.jar"));
@@ -260,6 +267,78 @@ final class DeployTest extends VersionedGroup {
                 assertThat(hasFee(pay(client, 1).get(0))).isTrue();
                 assertThat(group.status("n1").getSpecificationVersion()).isEqualTo(3);
             }
+        }
+    }
+
+    @Test
+    void deletesAJarOnceNeitherTheLogNorARollbackNeedsIt() throws Exception {
+        try (TestGroup group = group("a", "plain")
+                        .with(new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10))
+                        .start();
+                GroupClient client = group.client()) {
+            requireAgreement(group, client);
+            deploy(group, jar(2, ""));
+            deploy(group, jar(3, ""));
+            assertThat(stored(group, "n1")).hasSize(3);
+
+            List<String> needed = List.of(StoredJar.sha256(jar(2, "")), StoredJar.sha256(jar(3, "")));
+            eventually("compaction frees the first jar", () -> {
+                client.submit(new byte[40_000]).join();
+                group.node("n1").snapshot().join();
+                return stored(group, "n1").equals(needed);
+            });
+            group.stop("n1");
+            group.start("n1");
+            activate(group, 2);
+            requireAgreement(group, client);
+        }
+    }
+
+    @Test
+    void shadowsAFixWhileAnInstanceIsQuarantined() throws Exception {
+        var instances = List.of(PRESENT.from(jar(1, "")), PRESENT.from(jar(1, "throws-unable")));
+        try (TestGroup group = new TestGroup(directory, "plain")
+                        .configure(config -> config.withInstances(instances)
+                                .with(config.network().withDeploy(true)))
+                        .start();
+                GroupClient client = group.client()) {
+            NodeParts parts = group.node("n1").parts();
+            client.submit(input("throw")).join();
+            eventually(
+                    "the instance is quarantined",
+                    () -> !parts.execution.instances().get(1).isTrusted());
+
+            stage(group, "n1", jar(2, ""));
+            DeployRequest.Builder withShadow = DeployRequest.newBuilder().setSha256(StoredJar.sha256(jar(2, "")));
+            parts.deployment
+                    .onRequest(withShadow.setAction(DeployAction.DEPLOY_STAGE).build(), "test")
+                    .get();
+            eventually("the shadow starts", () -> parts.shadows.deployed() != null);
+        }
+    }
+
+    @Test
+    void warnsOfUnknownMethodsOnlyOnceItKnowsTheDeployedJar() throws Exception {
+        var permission = new Permission("token:ann", Set.of(Right.QUERY), List.of("P", "Typo"));
+        var tokens = new Tokens("issuer", "audience", "keys", Duration.ofHours(1), false, List.of(permission));
+        try (TestGroup group = group("a", "plain").start()) {
+            Path gate = Files.createFile(directory.resolve("schema"));
+            deploy(group, LedgerRelease.make(directory.resolve("2.jar"), 2, "gate " + gate));
+            group.node("n1").snapshot().get();
+            group.stop("n1");
+            Files.delete(gate);
+
+            Network network = group.config("n1").network().withCallers(true, tokens);
+            group.configure(config ->
+                    config.withInstances(List.of(PRESENT.from(jar(1, "")))).with(network));
+            NodeParts parts =
+                    group.launch("n1", new StateMachineCatalog(List.of())).parts();
+            List<String> whileRestoring = parts.unknownMethods();
+            Files.createFile(gate);
+
+            assertThat(whileRestoring).isEmpty();
+            eventually("it warns", () -> !parts.unknownMethods().isEmpty());
+            assertThat(parts.unknownMethods()).singleElement().asString().contains("method=Typo");
         }
     }
 

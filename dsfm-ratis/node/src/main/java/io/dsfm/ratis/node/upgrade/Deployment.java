@@ -105,7 +105,7 @@ public final class Deployment {
             step.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) { // or the executor would silently end the ticks
             warning.log(LOG, Level.WARN, "jars", DiskFault.explain("cannot maintain the stored jars", e));
         }
     }
@@ -245,6 +245,7 @@ public final class Deployment {
             shadows.deploy(null);
         }
         staged = next;
+        snapshot = snapshot.isDone() ? CompletableFuture.completedFuture(null) : snapshot; // allows one more attempt
     }
 
     private void tick() throws IOException, InterruptedException {
@@ -254,7 +255,7 @@ public final class Deployment {
         int version = version();
         // A replay passes through old states, and an activation that is not committed may be undone.
         if (!isCaughtUp.getAsBoolean()
-                || !execution.instances().stream().allMatch(Instance::isTrusted)
+                || !execution.mostAdvanced().isTrusted()
                 || jars.lastIndex() > execution.feed().committed().index()
                 || jars.lastIndex() < settledIndex) {
             return;
@@ -270,7 +271,9 @@ public final class Deployment {
         } else if (now != null && isShadowPending(now.jar().version()) && snapshot.isDone()) {
             startShadow(now.jar(), jars, version);
         }
-        keeper.reconcile(jars, version, now == null ? null : now.jar());
+        if (execution.instances().stream().allMatch(Instance::isTrusted)) { // a rebuild may need any jar
+            keeper.reconcile(jars, version, now == null ? null : now.jar());
+        }
     }
 
     private void startShadow(JarStore.Jar jar, DeployedJars jars, int version) throws InterruptedException {
@@ -278,7 +281,10 @@ public final class Deployment {
         if (jars.lastIndex() > snapshotIndex
                 || !Set.of(version).containsAll(keeper.archive.spans().after(snapshotIndex))
                 || snapshotIndex == 0 && builds.version() != version) {
-            snapshot = snapshots.take(); // a shadow starts at the newest snapshot, and cannot pass a version change
+            // A shadow starts at the newest snapshot, and cannot pass a version change.
+            if (!snapshot.isCompletedExceptionally()) {
+                snapshot = snapshots.take();
+            }
             return;
         }
         Build own = jar.builds().get(0);

@@ -117,10 +117,10 @@ public final class JarStore {
     long append(DeployRequest chunk) throws IOException {
         Path file = partial(chunk.getSha256());
         long size = chunk.getSizeBytes();
+        if (size > JAR_BYTES_MAX || chunk.getOffset() + chunk.getData().size() > size) {
+            throw new IOException("the jar is too large: sizeBytes=" + size + ", accepted: up to " + JAR_BYTES_MAX);
+        }
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
-            if (size > JAR_BYTES_MAX || chunk.getOffset() + chunk.getData().size() > size) {
-                throw new IOException("the jar is too large: sizeBytes=" + size + ", accepted: up to " + JAR_BYTES_MAX);
-            }
             requireRoom(size - out.length());
             if (chunk.getOffset() == out.length()) {
                 out.seek(out.length());
@@ -129,15 +129,15 @@ public final class JarStore {
             return out.length();
         } catch (IOException e) {
             Files.deleteIfExists(file);
-            throw e;
+            throw new IOException(DiskFault.explain("cannot store the jar in " + folder, e), e);
         }
     }
 
     private void requireRoom(long bytes) throws IOException {
         long free = folder.toFile().getUsableSpace();
         if (free < bytes + RESERVE_BYTES) {
-            throw new IOException("the disk is too full for the jar: directory=" + folder + ", freeBytes=" + free
-                    + ", neededBytes=" + (bytes + RESERVE_BYTES));
+            throw new IOException(
+                    "the disk is too full: freeBytes=" + free + ", neededBytes=" + (bytes + RESERVE_BYTES));
         }
     }
 
