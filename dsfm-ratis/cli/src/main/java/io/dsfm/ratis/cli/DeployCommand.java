@@ -1,27 +1,26 @@
 package io.dsfm.ratis.cli;
 
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.cli.DifferencesText.Found;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.jar.Fingerprint;
 import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.proto.Welcome;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.LongSummaryStatistics;
-import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -60,32 +59,30 @@ final class DeployCommand extends SwitchCommand {
 
     @Override
     public Integer call() throws Exception {
-        if (Stream.of(file != null, isRollback, isAbandon)
-                                .filter(given -> given)
-                                .count()
-                        != 1
-                || isAbandon && (isDryRun || activates)) {
+        int actions = Collections.frequency(List.of(file != null, isRollback, isAbandon), true);
+        if (actions != 1 || isAbandon && (isDryRun || activates)) {
             throw usageError(
                     "accepted: exactly one of JAR, --rollback and --abandon; --abandon takes no --activate or --dry-run");
         }
         if (file != null && Fingerprint.ofContent(file) == 0) {
-            throw new CommandException(
-                    ExitCode.USAGE, (Files.exists(file) ? "not a readable jar: " : "no such file: ") + file);
+            throw CommandException.usage((Files.exists(file) ? "not a readable jar: " : "no such file: ") + file);
         }
         nodes = NodeRequests.currentMembers(group);
-        ask(DeployRequest.getDefaultInstance()); // every node must agree before one changes
+        for (Welcome node : ask(NodeRequests.WELCOME)) {
+            if (!node.getSupportsDeploy()) {
+                throw CommandException.failed(
+                        node.getNode() + " runs an earlier version of dsfm that cannot deploy: upgrade it first");
+            }
+        }
+        ask(DeployAction.DEPLOY_STATUS); // every node must agree before one changes
         if (file != null) {
             deploy(file);
         } else if (isRollback) {
             rollBack();
         } else {
-            int version = ask(DeployRequest.newBuilder()
-                            .setAction(DeployAction.DEPLOY_ABANDON)
-                            .build())
-                    .stream()
+            int version = ask(DeployAction.DEPLOY_ABANDON).stream()
                     .mapToInt(DeployReply::getVersion)
-                    .max()
-                    .orElse(0);
+                    .reduce(0, Math::max);
             print(version == 0 ? "no jar is waiting to be activated" : "abandoned version " + version);
         }
         return ExitCode.OK.code();
@@ -93,10 +90,10 @@ final class DeployCommand extends SwitchCommand {
 
     private void rollBack() throws Exception {
         nodes = List.of(GroupLeader.await(group).address());
-        DeployReply leader = ask(DeployRequest.getDefaultInstance()).get(0);
+        DeployReply leader = ask(DeployAction.DEPLOY_STATUS).get(0);
         int previous = leader.getPreviousVersion();
         if (previous == 0) {
-            throw new CommandException(ExitCode.FAILED, "nothing to roll back: no deployed jar has been activated");
+            throw CommandException.failed("nothing to roll back: no deployed jar has been activated");
         } else if (previous > leader.getActiveVersion()) {
             print("the group has already gone back from version " + previous + " to " + leader.getActiveVersion()
                     + "; to go further, deploy the earlier jar");
@@ -125,7 +122,6 @@ final class DeployCommand extends SwitchCommand {
             awaitShadows();
             showDifferences(staged.getVersion());
         }
-        boolean mayAsk = !isDryRun && !activates;
         boolean isTrialOnly = isDryRun || !activates;
         try {
             switchTo(staged.getVersion(), staged.getJar(), isTrialOnly);
@@ -136,7 +132,7 @@ final class DeployCommand extends SwitchCommand {
                             + "Repeat the command, deploy a corrected jar, or cancel with 'dsfm deploy --abandon'.",
                     e);
         }
-        if (mayAsk && isConfirmed(staged.getVersion())) {
+        if (!isDryRun && !activates && isConfirmed(staged.getVersion())) {
             switchTo(staged.getVersion(), staged.getJar(), false);
         } else if (isTrialOnly) {
             print((isWithoutShadow ? "" : "The shadow keeps running; 'dsfm differences' shows its findings. ") + next);
@@ -170,7 +166,7 @@ final class DeployCommand extends SwitchCommand {
 
     private void awaitShadows() throws Exception {
         for (int polls = 1, comparing = 0; comparing < COMPARING_POLLS; polls++) {
-            LongSummaryStatistics busy = ask(DeployRequest.getDefaultInstance()).stream()
+            LongSummaryStatistics busy = ask(DeployAction.DEPLOY_STATUS).stream()
                     .filter(DeployReply::getComparing)
                     .mapToLong(DeployReply::getCompared)
                     .summaryStatistics();
@@ -186,10 +182,8 @@ final class DeployCommand extends SwitchCommand {
     }
 
     private void showDifferences(int version) throws Exception {
-        List<DifferencesText.Found> found = ask(NodeClient::differences).stream()
-                .flatMap(node -> node.getComparisonsList().stream()
-                        .filter(each -> each.getLaterVersion() == version)
-                        .map(each -> new DifferencesText.Found(node.getNode(), each)))
+        List<Found> found = Found.in(ask(NodeClient::differences).stream())
+                .filter(each -> each.comparison().getLaterVersion() == version)
                 .toList();
         DifferencesText.lines(found).forEach(this::print);
         if (found.stream().allMatch(each -> each.comparison().getCompared() == 0)) {
@@ -209,41 +203,29 @@ final class DeployCommand extends SwitchCommand {
                         .matches("(?i)y|yes");
     }
 
-    private List<DeployReply> ask(DeployRequest request) throws Exception {
-        return ask(client -> client.deploy(request));
+    private List<DeployReply> ask(DeployAction action) throws Exception {
+        return ask(client ->
+                client.deploy(DeployRequest.newBuilder().setAction(action).build()));
     }
 
     /** Asks all nodes, and skips those that are down. Any refusal ends the command. */
     private <T> List<T> ask(NodeRequests.Request<T> request) throws Exception {
-        List<NodeAnswer<Optional<T>>> answers = NodeRequests.ask(
-                nodes,
-                group,
-                client -> client.welcome().getSupportsDeploy()
-                        ? request.send(group.progress().follow(client)).thenApply(Optional::of)
-                        : CompletableFuture.completedFuture(Optional.empty()));
+        List<NodeAnswer<T>> answers = NodeRequests.ask(
+                nodes, group, client -> request.send(group.progress().follow(client)));
         NodeRequests.requirePermitted(answers);
-        Map<NodeAddress, T> replies = new LinkedHashMap<>();
-        for (NodeAnswer<Optional<T>> answer : answers) {
-            if (answer.value() != null) {
-                replies.put(
-                        answer.address(),
-                        answer.value()
-                                .orElseThrow(
-                                        () -> new CommandException(
-                                                ExitCode.FAILED,
-                                                answer.address()
-                                                        + " runs an earlier version of dsfm that cannot deploy: upgrade it first")));
-            } else if (answer.exitCode() == ExitCode.FAILED) {
+        for (NodeAnswer<T> answer : answers) {
+            if (answer.exitCode() == ExitCode.FAILED) {
                 String detail = answer.reason().replaceFirst("(?s).*?detail=(.*), leader=.*", "$1");
-                throw new CommandException(ExitCode.FAILED, answer.address() + ": " + detail);
-            } else {
+                throw CommandException.failed(answer.address() + ": " + detail);
+            } else if (!answer.isOk()) {
                 printError("warning: skipping " + answer.address() + ": " + answer.reason());
             }
         }
-        if (replies.isEmpty()) {
-            throw NodeRequests.noneReachable(answers);
-        }
-        nodes = List.copyOf(replies.keySet());
-        return List.copyOf(replies.values());
+        NodeRequests.requireAnyAnswer(answers);
+        nodes = answers.stream()
+                .filter(NodeAnswer::isOk)
+                .map(NodeAnswer::address)
+                .toList();
+        return NodeAnswer.values(answers).toList();
     }
 }

@@ -7,7 +7,6 @@ import io.dsfm.ratis.cli.DifferencesText.Found;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.VersionComparison;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -29,27 +28,15 @@ final class DifferencesCommand extends GroupCommand {
         List<NodeAnswer<Differences>> answers =
                 NodeRequests.ask(NodeRequests.currentMembers(group), group, NodeClient::differences);
         NodeRequests.requirePermitted(answers);
-        List<Found> found = new ArrayList<>();
-        for (NodeAnswer<Differences> answer : answers) {
-            Differences differences = answer.value();
-            if (differences == null) {
-                printError(answer.address() + " did not answer: " + answer.reason());
-            } else {
-                differences
-                        .getComparisonsList()
-                        .forEach(comparison -> found.add(new Found(differences.getNode(), comparison)));
-            }
-        }
+        answers.stream()
+                .filter(answer -> !answer.isOk())
+                .forEach(answer -> printError(answer.address() + " did not answer: " + answer.reason()));
+        List<Found> found = Found.in(NodeAnswer.values(answers)).toList();
         NodeRequests.requireAnyAnswer(answers);
         if (found.isEmpty()) {
             throw CommandException.usage(
-                    "no node runs a shadow; add an entry with 'role: shadow' to 'variants' in a node's configuration");
+                    "no node runs a shadow; run 'dsfm deploy', or add an entry with 'role: shadow' to 'variants' in a node's configuration");
         }
-        report(answers, found);
-        return exitCode(found.stream().map(Found::comparison).toList()).code();
-    }
-
-    private void report(List<NodeAnswer<Differences>> answers, List<Found> found) throws Exception {
         if (json) {
             ObjectNode root = JsonNodeFactory.instance.objectNode();
             ArrayNode nodes = root.putArray("nodes");
@@ -58,6 +45,7 @@ final class DifferencesCommand extends GroupCommand {
         } else {
             DifferencesText.lines(found).forEach(this::print);
         }
+        return exitCode(found.stream().map(Found::comparison).toList()).code();
     }
 
     static ExitCode exitCode(List<VersionComparison> comparisons) {

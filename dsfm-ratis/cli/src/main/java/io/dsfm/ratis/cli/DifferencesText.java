@@ -1,7 +1,9 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.node.upgrade.version.OutputText;
 import io.dsfm.ratis.proto.DifferenceKind;
 import io.dsfm.ratis.proto.DifferenceSample;
+import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.KindCount;
 import io.dsfm.ratis.proto.VersionComparison;
 import io.dsfm.ratis.proto.VersionOutput;
@@ -11,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Formats the differences between two application versions. Nodes that compared the same versions executed the same
@@ -26,6 +29,11 @@ final class DifferencesText {
 
     /** {@code where} is the node id, or the directory name in a replay. */
     record Found(String where, VersionComparison comparison) {
+        static Stream<Found> in(Stream<Differences> nodes) {
+            return nodes.flatMap(
+                    node -> node.getComparisonsList().stream().map(each -> new Found(node.getNode(), each)));
+        }
+
         String title() {
             return comparison.getLater() + ", version " + comparison.getLaterVersion() + ", compared with "
                     + comparison.getEarlier() + ", version " + comparison.getEarlierVersion();
@@ -131,16 +139,8 @@ final class DifferencesText {
     }
 
     private static void addOutput(List<String> lines, String who, VersionOutput output) {
-        List<String> parts = new ArrayList<>();
-        if (!output.getFailure().isEmpty()) {
-            parts.add(output.getFailure());
-        }
-        if (!output.getReply().isEmpty()) {
-            parts.add(output.getReply());
-        }
-        output.getEventsList().forEach(event -> parts.add("event " + event));
-        output.getTimersList().forEach(timer -> parts.add("timer " + timer));
-        lines.add(INDENT + who + ": " + (parts.isEmpty() ? "nothing" : parts.get(0)));
+        List<String> parts = OutputText.parts(output);
+        lines.add(INDENT + who + ": " + parts.get(0));
         parts.stream().skip(1).forEach(part -> lines.add(INDENT + "  " + part));
     }
 }

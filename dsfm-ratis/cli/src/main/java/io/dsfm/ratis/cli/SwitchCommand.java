@@ -53,7 +53,6 @@ abstract class SwitchCommand extends GroupCommand {
     /** Tries and activates a version. {@code expectedJar} is null for whichever jar the nodes agree on. */
     final void switchTo(int target, @Nullable Long expectedJar, boolean isTrialOnly) throws Exception {
         version = target;
-        isDryRun = isTrialOnly;
         group.restartDeadline();
         Status leader = GroupLeader.status(group);
         List<NodeAddress> members = GroupLeader.members(leader);
@@ -61,23 +60,24 @@ abstract class SwitchCommand extends GroupCommand {
                 .filter(answer -> answer.value() != null)
                 .map(answer -> answer.address().node())
                 .collect(Collectors.toSet());
-        List<NodeAnswer<VersionTried>> tried = tryOut(members, leader.getNode(), reachable);
+        List<NodeAnswer<VersionTried>> tried = tryOut(members, leader.getNode(), reachable, !isTrialOnly);
         try {
             NodeRequests.requirePermitted(tried);
-            if (!isDryRun
+            if (!isTrialOnly
                     && reasons(tried, voters(leader), reachable, isDespiteDifferences)
                             .isEmpty()) {
                 askStandbys(tried, true); // one may have failed or expired while the other nodes were tried
             }
             ExpectedPause pause = ExpectedPause.of(tried, version);
-            if (isDryRun && tried.stream().allMatch(SwitchCommand::hasNoProblem)) {
+            if (isTrialOnly
+                    && NodeAnswer.values(tried).map(VersionTried::getProblem).allMatch(String::isEmpty)) {
                 pause.describe().ifPresent(this::print);
             }
             reportChanges(tried);
             requireReady(tried, voters(leader), reachable);
             requireOneJar(tried, expectedJar);
             print(compared(tried));
-            if (!isDryRun && pause.isConversion()) {
+            if (!isTrialOnly && pause.isConversion()) {
                 pause.describe().ifPresent(this::print);
             }
             Optional<String> excess = maxPause == null ? Optional.empty() : pause.excessOver(maxPause);
@@ -85,12 +85,12 @@ abstract class SwitchCommand extends GroupCommand {
                 throw CommandException.failed("nothing was changed, because " + excess.get());
             }
         } catch (CommandException e) {
-            if (!isDryRun) {
+            if (!isTrialOnly) {
                 askStandbys(tried, false);
             }
             throw e;
         }
-        print(isDryRun ? "dry run: the group can run version " + version + "; nothing was changed" : activate());
+        print(isTrialOnly ? "dry run: the group can run version " + version + "; nothing was changed" : activate());
     }
 
     private void requireOneJar(List<NodeAnswer<VersionTried>> tried, @Nullable Long expected) throws CommandException {
@@ -110,17 +110,12 @@ abstract class SwitchCommand extends GroupCommand {
     private void reportChanges(List<NodeAnswer<VersionTried>> tried) throws CommandException {
         Set<String> breaking = new LinkedHashSet<>();
         Set<String> warnings = new LinkedHashSet<>();
-        for (NodeAnswer<VersionTried> answer : tried) {
-            VersionTried result = answer.value();
-            if (result != null) {
-                boolean isAllowed = allowsBreakingChanges || version < result.getPresentVersion();
-                (isAllowed ? warnings : breaking).addAll(result.getBreakingChangesList());
-                warnings.addAll(result.getWarningsList());
-            }
-        }
-        for (String warning : warnings) {
-            printError("warning: " + warning);
-        }
+        NodeAnswer.values(tried).forEach(result -> {
+            boolean isAllowed = allowsBreakingChanges || version < result.getPresentVersion();
+            (isAllowed ? warnings : breaking).addAll(result.getBreakingChangesList());
+            warnings.addAll(result.getWarningsList());
+        });
+        warnings.forEach(warning -> printError("warning: " + warning));
         if (!breaking.isEmpty()) {
             String indent = System.lineSeparator() + "  ";
             throw CommandException.failed(
@@ -130,21 +125,17 @@ abstract class SwitchCommand extends GroupCommand {
         }
     }
 
-    private static boolean hasNoProblem(NodeAnswer<VersionTried> answer) {
-        return answer.value() == null || answer.value().getProblem().isEmpty();
-    }
-
     /**
      * Tries the version on one node at a time, the leader last, because a node that is short of memory may crash. Stops
      * as soon as a previously reachable node fails to answer or to make progress.
      */
-    private List<NodeAnswer<VersionTried>> tryOut(List<NodeAddress> members, String leader, Set<String> reachable)
-            throws Exception {
+    private List<NodeAnswer<VersionTried>> tryOut(
+            List<NodeAddress> members, String leader, Set<String> reachable, boolean keepStandby) throws Exception {
         List<NodeAddress> order = new ArrayList<>(members);
         order.sort(Comparator.comparing(member -> member.node().equals(leader)));
         List<NodeAnswer<VersionTried>> tried = new ArrayList<>();
         for (NodeAddress member : order) {
-            NodeAnswer<VersionTried> answer = tryOut(member, !isDryRun);
+            NodeAnswer<VersionTried> answer = tryOut(member, keepStandby);
             tried.add(answer);
             if (answer.value() == null && reachable.contains(member.node())
                     || group.progress().stalledActivity(member.node()) != null) {

@@ -65,8 +65,8 @@ public record InstanceProfile(
         return new InstanceProfile(variant, "", Map.of(), null);
     }
 
-    /** Returns a copy that runs out of process. */
-    public InstanceProfile in(ProcessOptions options) {
+    /** Returns a copy that runs out of process, or inside the node for null. */
+    public InstanceProfile in(@Nullable ProcessOptions options) {
         return new InstanceProfile(variant, name, settings, options, jar, role);
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the application's class path, which DSFM's own classes cannot see. The application's classes come first, except
- * for DSFM's API and the {@linkplain SharedClasses#isLogging logging classes}.
+ * for DSFM's API and the {@linkplain #LOGGING logging classes}.
  *
  * <p>A library that the application does not bring is lent from DSFM's class path, because earlier versions had one class
  * path for both. A library that it does bring is never completed from there: libraries probe for their optional parts,
@@ -86,7 +86,7 @@ final class ApplicationLoader extends BuildLoader {
     private boolean isShared(String name) {
         return name.startsWith("io.dsfm.statemachine.")
                 || name.startsWith("io.dsfm.ratis.")
-                || SharedClasses.isLogging(name)
+                || LOGGING.matcher(name).matches()
                 || (hasCommands && name.startsWith("picocli."));
     }
 

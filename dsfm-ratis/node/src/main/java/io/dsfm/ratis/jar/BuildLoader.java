@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: thread-safe.
  */
 abstract class BuildLoader extends URLClassLoader {
+    /**
+     * The logging classes, which every build shares with the node so that its lines reach the node's log. SLF4J's API is
+     * backward compatible. A plain package name would be relocated along with DSFM's own copies of these libraries.
+     */
+    static final Pattern LOGGING = Pattern.compile("(org\\.slf4j|ch\\.qos\\.logback)\\..*");
 
     static {
         registerAsParallelCapable();

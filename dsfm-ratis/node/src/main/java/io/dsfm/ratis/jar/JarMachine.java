@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +41,7 @@ public class JarMachine implements StateMachine, AutoCloseable {
     /** Returns the {@link Transferable} capability of any machine, wrapped or not, or null if it has none. */
     public static @Nullable Transferable transferable(StateMachine any) {
         if (any instanceof JarMachine wrapper && wrapper.machine instanceof Transferable own) {
-            return new JarTransferable(own, wrapper.contextLoader);
+            return wrapper.contextLoader.wrap(Transferable.class, own);
         }
         return any instanceof Transferable own ? own : null;
     }
@@ -161,29 +160,6 @@ public class JarMachine implements StateMachine, AutoCloseable {
     private static final class WithBoth extends JarMachine implements Revertible, Freezable {
         WithBoth(StateMachine machine, ContextLoader loader) {
             super(machine, loader);
-        }
-    }
-
-    private record JarTransferable(Transferable machine, ContextLoader contextLoader) implements Transferable {
-
-        @Override
-        public Object state() {
-            return contextLoader.call(machine::state);
-        }
-
-        @Override
-        public Takeover plan(int version, Object state) throws IOException {
-            return contextLoader.call(() -> machine.plan(version, state));
-        }
-
-        @Override
-        public void takeOver(int version, Object state) throws IOException {
-            contextLoader.run(() -> machine.takeOver(version, state));
-        }
-
-        @Override
-        public List<String> warnings(Object state) {
-            return contextLoader.call(() -> machine.warnings(state));
         }
     }
 }

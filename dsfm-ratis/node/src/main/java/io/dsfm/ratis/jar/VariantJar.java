@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.jar.JarFile;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A variant loaded from its own jar. Each {@link #open} creates a new class loader with separate static state, which is
@@ -47,19 +46,10 @@ public final class VariantJar implements StateMachineProvider {
     public static StateMachineProvider open(Path path, String application, String variant) throws IOException {
         requireReadable(path);
         VariantLoader loader = new VariantLoader(path.toUri().toURL());
-        ContextLoader contextLoader = new ContextLoader(loader);
-        boolean isFound = false;
+        VariantJar found = null;
         try {
             loader.findTransformers();
-            List<String> all = new ArrayList<>();
-            VariantJar found = contextLoader.call(() -> find(loader, application, variant, all));
-            if (found == null) {
-                throw new IOException("the jar does not have "
-                        + (variant.isEmpty() ? "a single variant" : "variant '" + variant + "'") + " of application '"
-                        + application + "': jar=" + path + ", has="
-                        + (all.isEmpty() ? "no provider in META-INF/services" : String.join(", ", all)));
-            }
-            isFound = true;
+            found = new ContextLoader(loader).call(() -> find(path, loader, application, variant));
             return found;
         } catch (VariantSources.InvalidVariantError e) {
             throw new IOException("the jar has an invalid variant: jar=" + path + ", " + e.getMessage(), e);
@@ -69,7 +59,7 @@ public final class VariantJar implements StateMachineProvider {
                             + path + ", " + (e instanceof LinkageError ? e : e.getMessage()),
                     e);
         } finally {
-            if (!isFound) {
+            if (found == null) {
                 loader.close();
             }
         }
@@ -97,7 +87,8 @@ public final class VariantJar implements StateMachineProvider {
         }
     }
 
-    private static @Nullable VariantJar find(ClassLoader loader, String application, String variant, List<String> all) {
+    private static VariantJar find(Path path, ClassLoader loader, String application, String variant)
+            throws IOException {
         List<VariantJar> found = new ArrayList<>();
         for (StateMachineProvider each : ServiceLoader.load(StateMachineProvider.class, loader)) {
             found.add(new VariantJar(each, new ContextLoader(loader), false));
@@ -105,13 +96,16 @@ public final class VariantJar implements StateMachineProvider {
         for (StateMachineProvider each : VariantSources.variants(loader)) {
             found.add(new VariantJar(each, new ContextLoader(loader), true));
         }
-        found.forEach(each -> all.add(Variants.nameOf(each)));
+        List<String> all = found.stream().map(Variants::nameOf).toList();
         found.removeIf(each -> !each.application().equals(application)
                 || !(variant.isEmpty() || each.variant().equals(variant)));
-        if (variant.isEmpty() && !found.isEmpty() && found.get(0).isFromSource) {
+        if (found.size() == 1 || variant.isEmpty() && !found.isEmpty() && found.get(0).isFromSource) {
             return found.get(0);
         }
-        return found.size() == 1 ? found.get(0) : null;
+        throw new IOException(
+                "the jar does not have " + (variant.isEmpty() ? "a single variant" : "variant '" + variant + "'")
+                        + " of application '" + application + "': jar=" + path + ", has="
+                        + (all.isEmpty() ? "no provider in META-INF/services" : String.join(", ", all)));
     }
 
     boolean isFromSource() {
@@ -193,6 +187,6 @@ public final class VariantJar implements StateMachineProvider {
 
     @Override
     public TextFormat textFormat() {
-        return new JarTextFormat(contextLoader.call(provider::textFormat), contextLoader);
+        return contextLoader.wrap(TextFormat.class, contextLoader.call(provider::textFormat));
     }
 }

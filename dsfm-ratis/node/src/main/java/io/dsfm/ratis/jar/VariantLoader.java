@@ -14,9 +14,7 @@ final class VariantLoader extends BuildLoader {
         super("variant " + jar.getPath(), new URL[] {jar}, new SharedLoader());
     }
 
-    /**
-     * Exposes only the JDK and the {@link SharedClasses}. The rest of the class path, including its services, is hidden.
-     */
+    /** Exposes only the JDK, the API and logging. The rest of the class path, including its services, is hidden. */
     private static final class SharedLoader extends ClassLoader {
 
         static {
@@ -29,7 +27,9 @@ final class VariantLoader extends BuildLoader {
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (!SharedClasses.isApi(name) && !SharedClasses.isLogging(name)) {
+            String api = StateMachineProvider.class.getPackageName();
+            boolean isApi = name.lastIndexOf('.') == api.length() && name.startsWith(api);
+            if (!isApi && !LOGGING.matcher(name).matches()) {
                 throw new ClassNotFoundException(name);
             }
             return Class.forName(name, false, StateMachineProvider.class.getClassLoader());

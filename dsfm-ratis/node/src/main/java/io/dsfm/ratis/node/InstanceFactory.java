@@ -4,16 +4,12 @@ import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.ProcessReplicas;
 import io.dsfm.ratis.node.instance.ReplicaStore;
-import io.dsfm.ratis.node.instance.StoredReplicas;
 import io.dsfm.ratis.node.log.EntryFeed;
-import io.dsfm.ratis.node.remote.RemoteMachines;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.replica.VersionedReplicas;
@@ -76,13 +72,8 @@ final class InstanceFactory {
         for (int i = 0; i < builds.instances(); i++) {
             Build own = builds.of(i).get(0);
             try {
-                VersionedReplicas replicas = new VersionedReplicas(
-                        builds.of(i),
-                        builds.version(),
-                        build -> replicas(config, build, store),
-                        store,
-                        config.limits().outputBytes(),
-                        digests.of(i));
+                VersionedReplicas replicas =
+                        new VersionedReplicas(builds.of(i), builds.version(), config, store, digests.of(i));
                 replicas.open();
                 parts.add(new Part(own.provider(), own.profile(), replicas));
             } catch (IOException e) {
@@ -105,19 +96,6 @@ final class InstanceFactory {
             throw new ConfigException(problems);
         }
         return parts;
-    }
-
-    private static ReplicaStore replicas(NodeConfig config, Build build, SnapshotStore store) throws IOException {
-        int outputBytes = config.limits().outputBytes();
-        InstanceProfile profile = build.profile();
-        StateMachineProvider provider = build.provider();
-        ProcessOptions process = profile.process();
-        if (process == null) {
-            return new StoredReplicas(provider, () -> provider.create(profile.settings()), outputBytes, store);
-        }
-        RemoteMachines machines = new RemoteMachines(
-                profile, process, provider, outputBytes, config.arbiter().stall());
-        return new ProcessReplicas(machines, outputBytes, store);
     }
 
     private static Problem problem(int ordinal, InstanceProfile profile, Exception e) {

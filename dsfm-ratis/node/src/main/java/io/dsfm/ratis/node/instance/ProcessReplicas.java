@@ -1,72 +1,67 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.node.remote.RemoteMachines;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
+import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
+import java.util.List;
 
 /**
- * The {@link ReplicaStore} of an out-of-process instance.
+ * The host process of an out-of-process build, which a standby process can replace.
  *
- * <p>Threading: the instance's thread; any thread may call {@link #abandon} and {@link #isLost}.
+ * <p>Threading: the instance's thread; any thread may call {@link #abandon} and {@link #close}.
  */
-public final class ProcessReplicas implements MachineStore {
+public final class ProcessReplicas {
 
     private final int outputBytesMax;
     private final SnapshotStore store;
-    private final StoredReplicas stored;
+
     private volatile RemoteMachines machines;
     private volatile Runnable onLost = () -> {};
     private volatile boolean isClosed;
 
-    /** Creates a store like {@link StoredReplicas}, whose state machines run in a host process. */
-    public ProcessReplicas(RemoteMachines machines, int outputBytesMax, SnapshotStore store) {
+    private ProcessReplicas(RemoteMachines machines, int outputBytesMax, SnapshotStore store) {
         this.machines = machines;
         this.outputBytesMax = outputBytesMax;
         this.store = store;
-        this.stored = new StoredReplicas(machines.provider(), () -> this.machines.create(), outputBytesMax, store);
     }
 
-    @Override
-    public Replica create() {
-        return stored.create();
+    /** Starts the process without waiting for it. */
+    public static ProcessReplicas start(Build build, NodeConfig config, SnapshotStore store) throws IOException {
+        return new ProcessReplicas(build.startProcess(config), config.limits().outputBytes(), store);
     }
 
-    @Override
+    /** Returns a state machine in its initial state, and invalidates the previous one. */
     public StateMachine machine() {
-        return stored.machine();
+        return machines.create();
     }
 
-    @Override
-    public ProcessReplicas process() {
-        return this;
+    /** Restores the newest snapshot at or below {@code index}, if there is one. */
+    Replica restore(long index) throws IOException {
+        Replica replica = new ProviderVersions(List.of(machines.provider()), build -> machine())
+                .replica(machines.provider().specificationVersion(), outputBytesMax, store.newKeyFile());
+        replica.digests(StateDigests.NONE); // until an instance attaches it
+        try {
+            SnapshotName newest = store.newestThrough(index);
+            if (newest != null) {
+                SnapshotFile.read(newest.file(), store.identity(), replica::restoreSnapshot);
+            }
+            return replica;
+        } catch (IOException | RuntimeException e) {
+            replica.close();
+            throw e;
+        }
     }
 
-    @Override
-    public Replica restore(long index) throws IOException {
-        return stored.restore(index);
-    }
-
-    @Override
-    public boolean isLost() {
-        return machines.isLost();
-    }
-
-    @Override
-    public long processId() {
-        return machines.processId();
-    }
-
-    @Override
     public void onLost(Runnable lost) {
         onLost = lost;
         machines.onLost(lost);
-    }
-
-    @Override
-    public void allowMoreTime() {
-        machines.allowMoreTime();
     }
 
     RemoteMachines machines() {
@@ -89,18 +84,15 @@ public final class ProcessReplicas implements MachineStore {
         }
     }
 
-    @Override
     public void abandon(String why) {
         machines.abandon(why);
     }
 
-    @Override
     public void close() {
         isClosed = true;
         machines.close();
     }
 
-    @Override
     public void dispose() {
         machines.dispose();
     }

@@ -28,12 +28,14 @@ public interface ReplicaStore {
 
     /** Whether the current replica's host process has exited. */
     default boolean isLost() {
-        return false;
+        ProcessReplicas host = process();
+        return host != null && host.machines().isLost();
     }
 
     /** Returns the pid of the host process, or 0 if there is none. */
     default long processId() {
-        return 0;
+        ProcessReplicas host = process();
+        return host == null ? 0 : host.machines().processId();
     }
 
     /** Returns the store of the host process, or null if there is none. */
@@ -65,7 +67,12 @@ public interface ReplicaStore {
      * Doubles the timeout of later replicas if the current one was killed for timing out, since it may just have been
      * slow.
      */
-    default void allowMoreTime() {}
+    default void allowMoreTime() {
+        ProcessReplicas host = process();
+        if (host != null) {
+            host.machines().allowMoreTime();
+        }
+    }
 
     /** Sets a callback that runs, on any thread, whenever a host process exits. */
     default void onLost(Runnable lost) {}

@@ -56,6 +56,7 @@ public final class Deployment {
     private final NodeConfig config;
     private final JarKeeper keeper;
     private final InstalledBuilds builds;
+    private final JarStore store;
     private final Execution execution;
     private final Snapshots snapshots;
     private final BooleanSupplier isCaughtUp;
@@ -74,6 +75,7 @@ public final class Deployment {
         this.config = config;
         this.keeper = keeper;
         this.builds = keeper.builds;
+        this.store = builds.stored();
         this.execution = keeper.execution;
         this.snapshots = snapshots;
         this.isCaughtUp = isCaughtUp;
@@ -81,7 +83,7 @@ public final class Deployment {
 
     public void start(Shadows running) {
         shadows = running;
-        if (builds.stored().isEnabled()) {
+        if (store.isEnabled()) {
             thread.execute(() -> logFailure(this::resume));
             Future<?> unused =
                     thread.scheduleWithFixedDelay(() -> logFailure(this::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -115,8 +117,7 @@ public final class Deployment {
         Path file = config.dataDirectory().resolve(FILE);
         if (Files.exists(file)) {
             String[] fields = Files.readString(file).split(" ", -1);
-            staged = builds.stored()
-                    .find(fields[0])
+            staged = store.find(fields[0])
                     .map(jar -> new Staged(jar, Long.parseLong(fields[1]), Boolean.parseBoolean(fields[2])))
                     .orElse(null);
         }
@@ -127,7 +128,7 @@ public final class Deployment {
         Staged now = staged;
         boolean isNew = now != null && now.jar().version() == version && !hasRun(version);
         long jar = isNew ? now.jar().fingerprint() : builds.jars().jarOf(version);
-        if (isAboutToActivate && builds.stored().find(version, jar).isPresent()) {
+        if (isAboutToActivate && store.find(version, jar).isPresent()) {
             keeper.hold(version, jar);
         }
         return jar;
@@ -141,9 +142,9 @@ public final class Deployment {
 
     /** Carries out one step for an authorized caller, whom {@code sender} describes. */
     public CompletableFuture<DeployReply> onRequest(DeployRequest request, String sender) {
-        if (!builds.stored().isEnabled() || thread.getQueue().size() > WAITING_MAX) {
+        if (!store.isEnabled() || thread.getQueue().size() > WAITING_MAX) {
             return CompletableFuture.failedFuture(new RefusedException(
-                    RefusalReason.FAILED, builds.stored().isEnabled() ? "too many concurrent deploys" : DISABLED));
+                    RefusalReason.FAILED, store.isEnabled() ? "too many concurrent deploys" : DISABLED));
         }
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -159,20 +160,16 @@ public final class Deployment {
 
     private DeployReply.Builder handle(DeployRequest request, String sender) throws IOException, InterruptedException {
         DeployReply.Builder reply = DeployReply.newBuilder();
-        Optional<JarStore.Jar> known = builds.stored().find(request.getSha256());
+        Optional<JarStore.Jar> known = store.find(request.getSha256());
         switch (request.getAction()) {
             case DEPLOY_UPLOAD -> {
-                return reply.setOffset(
-                        known.isPresent()
-                                ? request.getSizeBytes()
-                                : builds.stored().append(request));
+                return reply.setOffset(known.isPresent() ? request.getSizeBytes() : store.append(request));
             }
             case DEPLOY_STAGE -> {
                 if (!ExposureCheck.hasPermissions(config)) {
                     keeper.peers.requireAllEnabled(); // or a member that listens publicly could tunnel anybody to here
                 }
-                JarStore.Jar jar =
-                        known.isPresent() ? known.get() : builds.stored().complete(request.getSha256(), true);
+                JarStore.Jar jar = known.isPresent() ? known.get() : store.complete(request.getSha256(), true);
                 LOG.info("received the jar of version {}: sha256={}, {}", jar.version(), request.getSha256(), sender);
                 keeper.install();
                 requireUnchanged(jar);
@@ -250,7 +247,7 @@ public final class Deployment {
 
     private void tick() throws IOException, InterruptedException {
         keeper.fetchMissing();
-        builds.stored().removeStalePartials();
+        store.removeStalePartials();
         DeployedJars jars = builds.jars();
         int version = version();
         // A replay passes through old states, and an activation that is not committed may be undone.

@@ -41,7 +41,6 @@ public final class InstalledBuilds {
 
     private final List<Build> full = new ArrayList<>();
     private final List<Build> shadows = new ArrayList<>();
-    private final Map<Integer, List<Build>> others = new LinkedHashMap<>();
     private final List<List<Build>> ofInstances = new ArrayList<>();
     private final int version;
     private final JarStore stored;
@@ -55,6 +54,7 @@ public final class InstalledBuilds {
         for (int i = 0; i < instances.size(); i++) {
             full.add(new Build(instances.get(i), chosen.full().get(i)));
         }
+        Map<Integer, List<Build>> others = new LinkedHashMap<>();
         for (int i = 0; i < config.shadows().size(); i++) {
             Build shadow = new Build(config.shadows().get(i), chosen.shadows().get(i));
             shadows.add(shadow);
@@ -66,7 +66,7 @@ public final class InstalledBuilds {
         for (int i = 0; i < full.size(); i++) {
             List<Build> all = new ArrayList<>(List.of(full.get(i)));
             for (List<Build> builds : others.values()) {
-                all.add(withProcessOf(full.get(i), successor(i, builds)));
+                all.add(successor(i, builds));
             }
             ofInstances.add(List.copyOf(all));
         }
@@ -96,7 +96,7 @@ public final class InstalledBuilds {
 
     public boolean hasSeveralVersions() {
         return stored.isEnabled()
-                || !others.isEmpty()
+                || ofInstances.get(0).size() > 1
                 || full.stream().allMatch(build -> build.provider().minSpecificationVersion() < build.version());
     }
 
@@ -180,25 +180,20 @@ public final class InstalledBuilds {
     private Build successor(int instance, List<Build> builds) {
         InstanceProfile own = full.get(instance).profile();
         Build assigned = builds.get(instance % builds.size());
-        if (!Variants.isFromSource(assigned.provider()) || assigned.profile().hasProgram()) {
-            return assigned;
-        }
+        boolean keepsVariant = Variants.isFromSource(assigned.provider())
+                && !assigned.profile().hasProgram();
         Build next = Stream.concat(Stream.of(assigned), builds.stream())
-                .filter(build -> build.profile().variant().equals(own.variant()))
+                .filter(build -> !keepsVariant || build.profile().variant().equals(own.variant()))
                 .findFirst()
                 .orElseGet(() -> sibling(assigned, own.variant()));
-        InstanceProfile profile = next.profile();
-        if (!profile.variant().equals(own.variant()) || !profile.settings().isEmpty()) {
-            return next;
-        }
+        InstanceProfile shadow = next.profile();
+        boolean keepsSettings = keepsVariant
+                && shadow.variant().equals(own.variant())
+                && shadow.settings().isEmpty();
+        var settings = keepsSettings ? own.settings() : shadow.settings();
+        var process = own.hasProgram() || shadow.hasProgram() ? shadow.process() : own.process();
         return new Build(
-                new InstanceProfile(
-                        own.variant(),
-                        profile.name(),
-                        own.settings(),
-                        profile.process(),
-                        profile.jar(),
-                        profile.role()),
+                new InstanceProfile(shadow.variant(), shadow.name(), settings, process, shadow.jar(), own.role()),
                 next.provider());
     }
 
@@ -223,19 +218,5 @@ public final class InstalledBuilds {
                     e.getMessage());
         }
         return shadow;
-    }
-
-    private static Build withProcessOf(Build own, Build next) {
-        InstanceProfile configured = own.profile();
-        InstanceProfile profile = next.profile();
-        return new Build(
-                new InstanceProfile(
-                        profile.variant(),
-                        profile.name(),
-                        profile.settings(),
-                        configured.hasProgram() || profile.hasProgram() ? profile.process() : configured.process(),
-                        profile.jar(),
-                        InstanceProfile.Role.FULL),
-                next.provider());
     }
 }

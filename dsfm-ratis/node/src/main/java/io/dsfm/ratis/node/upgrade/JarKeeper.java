@@ -78,9 +78,8 @@ public final class JarKeeper {
                 .distinct()
                 .toList();
         int version = builds.configured().get(0).version();
-        boolean isDeployed = store.all().stream()
-                .anyMatch(jar -> jar.version() == version && jar.file().isDeployed());
-        if (version == builds.version() && !isDeployed && files.size() == 1 && Files.isRegularFile(files.get(0))) {
+        boolean isOneJar = files.size() == 1 && Files.isRegularFile(files.get(0));
+        if (version == builds.version() && !store.hasDeployed(version) && isOneJar) {
             try {
                 store.copy(files.get(0), version);
             } catch (IOException e) {

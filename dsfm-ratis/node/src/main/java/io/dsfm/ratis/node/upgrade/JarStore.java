@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.jar.Fingerprint;
 import io.dsfm.ratis.jar.VariantJar;
@@ -17,7 +18,6 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -98,6 +98,11 @@ public final class JarStore {
 
     Optional<Jar> find(int version, long jar) {
         return all.stream().filter(each -> each.is(version, jar)).findFirst();
+    }
+
+    boolean hasDeployed(int version) {
+        return all.stream()
+                .anyMatch(jar -> jar.version() == version && jar.file().isDeployed());
     }
 
     Optional<Jar> find(String sha256) {
@@ -243,11 +248,9 @@ public final class JarStore {
     }
 
     void removeStalePartials() throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(Directories.create(folder), "*" + PARTIAL)) {
-            for (Path file : files) {
-                if (System.currentTimeMillis() - file.toFile().lastModified() > PARTIAL_MILLIS) {
-                    Files.delete(file);
-                }
+        for (Path file : FileTree.list(Directories.create(folder), "*" + PARTIAL)) {
+            if (System.currentTimeMillis() - file.toFile().lastModified() > PARTIAL_MILLIS) {
+                Files.delete(file);
             }
         }
     }

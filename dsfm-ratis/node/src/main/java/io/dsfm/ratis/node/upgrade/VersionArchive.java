@@ -153,8 +153,7 @@ public final class VersionArchive {
 
     private boolean hasChanged(int version) {
         return pinned.contains(version)
-                && builds.stored().all().stream()
-                        .noneMatch(jar -> jar.version() == version && jar.file().isDeployed())
+                && !builds.stored().hasDeployed(version)
                 && installed(version) != null
                 && !recorded.get(version).equals(installed(version));
     }
@@ -205,14 +204,10 @@ public final class VersionArchive {
             return;
         }
         byte[] body = history.toByteArray();
+        ByteBuffer content = ByteBuffer.allocate(body.length + Integer.BYTES).put(body);
+        content.putInt(crc(body, body.length));
         try {
-            DurableFile.write(
-                    directory,
-                    FILE,
-                    ByteBuffer.allocate(body.length + Integer.BYTES)
-                            .put(body)
-                            .putInt(crc(body, body.length))
-                            .array());
+            DurableFile.write(directory, FILE, content.array());
             saved = history;
         } catch (IOException e) {
             warning.log(LOG, Level.WARN, FILE, "could not record the version history: " + e);

@@ -22,16 +22,18 @@ import io.dsfm.ratis.proto.SwitchMethod;
 import io.dsfm.ratis.proto.VersionComparison;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.SchemaChange.Impact;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +49,7 @@ public final class VersionChange implements Runnable {
     /** How long a dry run waits for a shadow that has just started. */
     private static final long SHADOW_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final long SHADOW_POLL_MILLIS = 50;
+    private static final long SHADOW_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Execution execution;
     private final Snapshots snapshots;
@@ -56,6 +58,7 @@ public final class VersionChange implements Runnable {
     private final VersionArchive archive;
     private final InstalledBuilds builds;
     private final Path directory;
+    private final ThreadFactory threads = Daemons.named("dry-run");
     private volatile @Nullable VersionTrial trial;
     private volatile boolean isSnapshotRequested;
     private volatile long snapshotRetryNanos = System.nanoTime();
@@ -103,10 +106,10 @@ public final class VersionChange implements Runnable {
     /** A warning if the log needs a version that this node lacks; otherwise empty. */
     public String missing() {
         for (Instance instance : execution.instances()) {
-            if (instance.faults().missingVersion() != 0) {
-                return "the log continues with application version "
-                        + instance.faults().missingVersion()
-                        + ", which this node does not have: " + remedy(instance)
+            int version = instance.faults().missingVersion();
+            if (version != 0) {
+                return "the log continues with application version " + version + ", which this node does not have: "
+                        + remedy(instance, version)
                         + " Until then the node stores the log but executes nothing after index "
                         + instance.progress().index();
             }
@@ -114,9 +117,8 @@ public final class VersionChange implements Runnable {
         return "";
     }
 
-    private String remedy(Instance instance) {
-        if (VersionedReplicas.of(instance).jars().jarOf(instance.faults().missingVersion())
-                == DeployedJars.CONFIGURED) {
+    private String remedy(Instance instance, int version) {
+        if (VersionedReplicas.of(instance).jars().jarOf(version) == DeployedJars.CONFIGURED) {
             return "add a build of it to 'variants' and restart the node.";
         }
         return builds.stored().isEnabled()
@@ -138,28 +140,28 @@ public final class VersionChange implements Runnable {
         long index = Math.max(
                 execution.feed().committed().index(),
                 execution.release().released().index());
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    awaitShadows(shadows, version, index);
+                    return tryOutNow(version, jar, keepStandby, shadows);
+                },
+                task -> threads.newThread(task).start());
+    }
+
+    private void awaitShadows(Shadows shadows, int version, long index) {
         long endNanos = System.nanoTime() + SHADOW_WAIT_NANOS;
-        return when(() -> version() == version
-                        || System.nanoTime() - endNanos >= 0
-                        || shadows.agents().stream()
-                                .noneMatch(agent -> agent.provider().specificationVersion() == version
-                                        && agent.isAboutToCompare(index)))
-                .thenCompose(ready -> tryOutNow(version, jar, keepStandby, shadows));
+        while (version() != version
+                && System.nanoTime() - endNanos < 0
+                && shadows.agents().stream().anyMatch(agent -> agent.isAboutToCompare(version, index))) {
+            LockSupport.parkNanos(SHADOW_POLL_NANOS);
+        }
     }
 
-    private static CompletableFuture<Void> when(BooleanSupplier condition) {
-        return condition.getAsBoolean()
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.runAsync(
-                                () -> {}, CompletableFuture.delayedExecutor(SHADOW_POLL_MILLIS, TimeUnit.MILLISECONDS))
-                        .thenCompose(later -> when(condition));
-    }
-
-    private CompletableFuture<VersionTried> tryOutNow(int version, long jar, boolean keepStandby, Shadows shadows) {
+    private VersionTried tryOutNow(int version, long jar, boolean keepStandby, Shadows shadows) {
         VersionTried.Builder tried =
                 VersionTried.newBuilder().setPresentVersion(version()).setJar(jar);
         if (version() == version) {
-            return CompletableFuture.completedFuture(tried.build());
+            return tried.build();
         }
         for (VersionComparison found : shadows.differences("").getComparisonsList()) {
             if (found.getLaterVersion() == version) {
@@ -173,61 +175,39 @@ public final class VersionChange implements Runnable {
                 }
             }
         }
-        VersionTrial.Request request =
-                new VersionTrial.Request(version, jarsAfter(version, jar), keepStandby, execution.feed(), directory);
-        List<List<String>> stateWarnings = new ArrayList<>();
-        CompletableFuture<?> all = CompletableFuture.completedFuture(null);
-        for (Instance instance : execution.instances()) {
-            all = all.thenCompose(before -> tryOut(instance, request, tried, stateWarnings));
+        DeployedJars jars = jarsAfter(version, jar);
+        try {
+            tryInstances(new VersionTrial.Request(version, jars, keepStandby, execution.feed(), directory), tried);
+        } catch (IOException | RuntimeException | Error e) {
+            tried.clearMethod().setProblem(problem(version, e));
         }
-        return all.thenRunAsync(() -> addChanges(tried, version, stateWarnings))
-                .handle((done, failure) -> failure == null
-                        ? tried.build()
-                        : tried.clearMethod()
-                                .setProblem(problem(version, failure))
-                                .build());
+        return tried.build();
     }
 
-    /** Adds what the version means for clients. {@code stateWarnings} has an element for each trial that saw a state. */
-    private void addChanges(VersionTried.Builder tried, int version, List<List<String>> stateWarnings) {
+    /** Adds how the instances would switch, and what the version means for clients. */
+    private void tryInstances(VersionTrial.Request request, VersionTried.Builder tried) throws IOException {
+        Optional<List<String>> stateWarnings = Optional.empty();
+        tried.setMethod(SwitchMethod.SWITCH_METHOD_IN_PLACE);
+        for (Instance instance : execution.instances()) {
+            VersionTrial started = VersionedReplicas.of(instance).tryOut(instance, request);
+            if (started != null) {
+                trial = started;
+                VersionTrial.Result result = started.result()
+                        .whenComplete((done, failure) -> trial = null)
+                        .join();
+                stateWarnings = stateWarnings.or(started::warnings);
+                int method = result.isStandby()
+                        ? SwitchMethod.SWITCH_METHOD_STANDBY_VALUE
+                        : SwitchMethod.SWITCH_METHOD_CONVERSION_VALUE;
+                tried.setMethodValue(Math.max(tried.getMethodValue(), method))
+                        .setPauseNanos(Math.max(tried.getPauseNanos(), result.pauseNanos()));
+            }
+        }
         List<SchemaChange> changes =
-                builds.changes(builds.schema(tried.getPresentVersion()), version, jarsAfter(version, tried.getJar()));
+                builds.changes(builds.schema(tried.getPresentVersion()), request.version(), request.jars());
         tried.addAllBreakingChanges(VersionArchive.descriptions(changes, Impact.BREAKING))
                 .addAllWarnings(VersionArchive.descriptions(changes, Impact.NOTICE))
-                .addAllWarnings(
-                        stateWarnings.isEmpty()
-                                ? VersionArchive.descriptions(changes, Impact.UNUSED_STATE)
-                                : stateWarnings.get(0));
-    }
-
-    private CompletableFuture<Void> tryOut(
-            Instance instance,
-            VersionTrial.Request request,
-            VersionTried.Builder tried,
-            List<List<String>> stateWarnings) {
-        VersionTrial started;
-        try {
-            started = VersionedReplicas.of(instance).tryOut(instance, request);
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        if (started == null) {
-            add(tried, SwitchMethod.SWITCH_METHOD_IN_PLACE, 0);
-            return CompletableFuture.completedFuture(null);
-        }
-        trial = started;
-        return started.result().whenComplete((result, failure) -> trial = null).thenAccept(result -> {
-            started.warnings().ifPresent(stateWarnings::add);
-            add(
-                    tried,
-                    result.isStandby() ? SwitchMethod.SWITCH_METHOD_STANDBY : SwitchMethod.SWITCH_METHOD_CONVERSION,
-                    result.pauseNanos());
-        });
-    }
-
-    private static void add(VersionTried.Builder tried, SwitchMethod method, long pauseNanos) {
-        tried.setMethodValue(Math.max(tried.getMethodValue(), method.getNumber()))
-                .setPauseNanos(Math.max(tried.getPauseNanos(), pauseNanos));
+                .addAllWarnings(stateWarnings.orElse(VersionArchive.descriptions(changes, Impact.UNUSED_STATE)));
     }
 
     private static String problem(int version, Throwable failure) {
@@ -252,14 +232,9 @@ public final class VersionChange implements Runnable {
     public CommandProgress activationProgress() {
         boolean isConverting = execution.instances().stream()
                 .anyMatch(instance -> VersionedReplicas.of(instance).isConverting());
-        return isConverting
-                ? CommandProgress.newBuilder()
-                        .setActivity("converting the state")
-                        .build()
-                : CommandProgress.newBuilder()
-                        .setActivity("waiting for the activation to commit")
-                        .setRemaining(1)
-                        .build();
+        CommandProgress.Builder progress = CommandProgress.newBuilder()
+                .setActivity(isConverting ? "converting the state" : "waiting for the activation to commit");
+        return (isConverting ? progress : progress.setRemaining(1)).build();
     }
 
     /**
@@ -278,32 +253,29 @@ public final class VersionChange implements Runnable {
                     + ", or that version cannot read the state of version " + before));
         }
         return path.activate(version, jar)
-                .thenCompose(index -> {
-                    Instance instance = execution.mostAdvanced();
-                    return instance.execute(index, replica -> {
-                        Activated.Builder done = Activated.newBuilder()
-                                .setFromVersion(before)
-                                .setVersion(replica.version())
-                                .setIndex(index);
-                        if (VersionedReplicas.of(instance).jars().conflicts(version, jar)) {
-                            throw refused("another jar was activated as version " + version + " first");
-                        }
-                        return replica.version() == version
-                                ? done.setConversionNanos(
-                                                VersionedReplicas.of(instance).conversionNanos())
-                                        .build()
-                                : done.setProblem("version " + version + " cannot load the state: "
-                                                + VersionedReplicas.of(instance).refusal())
-                                        .build();
-                    });
-                })
+                .thenCompose(index -> outcome(before, version, jar, index))
                 .exceptionally(failure -> {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                    if (cause instanceof RefusedException refused) {
-                        throw refused;
-                    }
-                    throw refused(String.valueOf(cause == null ? failure : cause.getMessage()));
+                    throw cause instanceof RefusedException refused
+                            ? refused
+                            : refused(String.valueOf(cause.getMessage()));
                 });
+    }
+
+    private CompletableFuture<Activated> outcome(int before, int version, long jar, long index) {
+        Instance instance = execution.mostAdvanced();
+        VersionedReplicas replicas = VersionedReplicas.of(instance);
+        Activated.Builder done = Activated.newBuilder().setFromVersion(before).setIndex(index);
+        return instance.execute(index, replica -> {
+            if (replicas.jars().conflicts(version, jar)) {
+                throw refused("another jar was activated as version " + version + " first");
+            } else if (replica.version() == version) {
+                done.setConversionNanos(replicas.conversionNanos());
+            } else {
+                done.setProblem("version " + version + " cannot load the state: " + replicas.refusal());
+            }
+            return done.setVersion(replica.version()).build();
+        });
     }
 
     private static RefusedException refused(String why) {

@@ -1,10 +1,11 @@
 package io.dsfm.ratis.node.upgrade.replica;
 
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.jar.JarMachine;
 import io.dsfm.ratis.node.instance.Build;
-import io.dsfm.ratis.node.instance.MachineStore;
-import io.dsfm.ratis.node.upgrade.replica.VersionedReplicas.Maker;
+import io.dsfm.ratis.node.instance.ProcessReplicas;
+import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.upgrade.version.Builds;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -12,22 +13,24 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One build and its store, which is created on first use because it may start a host process.
+ * One build and its host process, if it has one, which starts on first use.
  *
  * <p>Threading: any thread; only the replica's thread uses the machines.
  */
 final class BuildStore {
 
     private final Build build;
-    private final Maker maker;
+    private final NodeConfig config;
+    private final SnapshotStore snapshots;
     private final Runnable onLost;
-    private @Nullable MachineStore store;
+    private @Nullable ProcessReplicas process;
     private boolean isClosed;
     private volatile boolean isTransferable;
 
-    BuildStore(Build build, Maker maker, Runnable onLost) {
+    BuildStore(Build build, NodeConfig config, SnapshotStore snapshots, Runnable onLost) {
         this.build = build;
-        this.maker = maker;
+        this.config = config;
+        this.snapshots = snapshots;
         this.onLost = onLost;
     }
 
@@ -39,24 +42,20 @@ final class BuildStore {
         return build.provider();
     }
 
-    synchronized MachineStore open() throws IOException {
-        MachineStore made = store;
-        return made == null ? use((MachineStore) maker.make(build)) : made;
-    }
-
-    private MachineStore use(MachineStore made) {
-        made.onLost(onLost);
-        store = made;
-        if (isClosed) {
-            made.close();
+    /** Starts the host process unless it is running. Returns null if the build runs in the node. */
+    synchronized @Nullable ProcessReplicas open() throws IOException {
+        if (process == null && build.profile().process() != null) {
+            tryUse(ProcessReplicas.start(build, config, snapshots));
         }
-        return made;
+        return process;
     }
 
     /** Returns a machine in the initial state of a version. In a host process, this invalidates the previous one. */
     StateMachine machine(int version) {
         try {
-            StateMachine machine = open().machine();
+            ProcessReplicas host = open();
+            StateMachine machine =
+                    host == null ? provider().create(build.profile().settings()) : host.machine();
             onMachine(machine);
             return Builds.at(version, provider(), machine);
         } catch (IOException e) {
@@ -74,42 +73,46 @@ final class BuildStore {
         return isTransferable;
     }
 
-    /** Returns the store, or null if it is not open. */
-    synchronized @Nullable MachineStore opened() {
-        return store;
+    /** Returns the process, or null if it is not open. */
+    synchronized @Nullable ProcessReplicas opened() {
+        return process;
     }
 
-    /** Takes over another's store with its host process, unless this one already has a store. */
+    /** Takes over another's host process, unless this one already has one. */
     void adoptIfUnused(BuildStore other) {
-        MachineStore offered = other.detach();
+        ProcessReplicas offered = other.detach();
         if (offered != null && !tryUse(offered)) {
             offered.dispose();
         }
     }
 
-    private synchronized boolean tryUse(MachineStore offered) {
-        if (store != null) {
+    private synchronized boolean tryUse(ProcessReplicas offered) {
+        if (process != null) {
             return false;
         }
-        use(offered);
+        offered.onLost(onLost);
+        process = offered;
+        if (isClosed) {
+            offered.close();
+        }
         return true;
     }
 
-    /** Takes over another's store with its host process, and disposes of this one's. */
+    /** Takes over another's host process, and disposes of this one's. */
     synchronized void adopt(BuildStore other) {
         dispose();
         adoptIfUnused(other);
     }
 
-    private synchronized @Nullable MachineStore detach() {
-        MachineStore made = store;
-        store = null;
+    private synchronized @Nullable ProcessReplicas detach() {
+        ProcessReplicas made = process;
+        process = null;
         return made;
     }
 
     /** Ends the host process, if any. The next machine gets a new one. */
     void dispose() {
-        MachineStore made = detach();
+        ProcessReplicas made = detach();
         if (made != null) {
             made.dispose();
         }
@@ -117,8 +120,8 @@ final class BuildStore {
 
     synchronized void close() {
         isClosed = true;
-        if (store != null) {
-            store.close();
+        if (process != null) {
+            process.close();
         }
     }
 }

@@ -108,7 +108,7 @@ public final class VersionTrial {
     /** A machine that has executed the activation entry, and the store that runs it. */
     record Standby(StateMachine machine, BuildStore store) {}
 
-    private VersionTrial(Instance instance, VersionedReplicas live, int from, Build target, Request request) {
+    VersionTrial(Instance instance, VersionedReplicas live, int from, Build target, Request request) {
         this.instance = instance;
         this.from = from;
         this.live = live;
@@ -118,10 +118,8 @@ public final class VersionTrial {
         this.shouldKeep = request.shouldKeep();
     }
 
-    static VersionTrial start(Instance instance, VersionedReplicas live, int from, Build target, Request request) {
-        VersionTrial trial = new VersionTrial(instance, live, from, target, request);
-        trial.thread.start();
-        return trial;
+    void start() {
+        thread.start();
     }
 
     /** Returns the result, which fails with the reason if the instance could not switch. */
@@ -177,21 +175,16 @@ public final class VersionTrial {
     }
 
     private void run() {
-        Result converted = null;
-        Throwable failure = null;
         try {
-            converted = tryOut();
+            Result converted = tryOut();
+            dispose();
+            result.complete(converted); // unless it was reported before the wait for the activation
         } catch (Throwable e) { // whatever the application throws, including OutOfMemoryError
-            failure = e;
             if (result.isDone() && !isEnded) {
                 LOG.warn("the standby of version {} failed: {}", request.version(), e.toString());
             }
-        }
-        dispose();
-        if (failure != null) {
-            result.completeExceptionally(failure);
-        } else if (converted != null) {
-            result.complete(converted);
+            dispose();
+            result.completeExceptionally(e);
         }
     }
 
@@ -210,37 +203,27 @@ public final class VersionTrial {
         }
     }
 
-    /** Returns the result, or null after waiting for the activation. */
-    private @Nullable Result tryOut() throws IOException {
-        if (mayHandOver()) {
-            warmUp();
-            StateMachine machine = copies.of(target).machine(request.version());
-            prepared = machine;
-            Takeover takeover = planOnInstance(machine);
+    private Result tryOut() throws IOException {
+        boolean mayHandOver = live.of(from).isTransferable()
+                && target.profile().process() == null
+                && !Builds.executes(target.provider(), from);
+        if (mayHandOver) {
+            phase = "warming up the new version";
+            new BuildWarmUp(request.feed(), live.outputBytesMax(), this::onStep)
+                    .run(copies.of(live.of(from).build()), from, copies.of(target), request.version());
+            prepared = copies.of(target).machine(request.version());
+            Takeover takeover = planOnInstance(prepared);
             if (takeover != Takeover.UNSUPPORTED) {
                 Result planned = takeover == Takeover.INSTANT ? new Result(true, 0) : migrateCopy();
-                if (!shouldKeep) {
-                    return planned;
+                if (shouldKeep) {
+                    awaitActivation(planned);
                 }
-                awaitActivation(planned);
-                return null;
+                return planned;
             }
         }
         try (TrialFile file = new TrialFile(request.scratch(), this::onStep)) {
-            return copyState(file) ? convert(file) : null;
+            return copyState(file) ? convert(file) : new Result(true, 0);
         }
-    }
-
-    private boolean mayHandOver() {
-        return live.of(from).isTransferable()
-                && target.profile().process() == null
-                && !Builds.executes(target.provider(), from);
-    }
-
-    private void warmUp() {
-        phase = "warming up the new version";
-        new BuildWarmUp(request.feed(), live.outputBytesMax(), this::onStep)
-                .run(copies.of(live.of(from).build()), from, copies.of(target), request.version());
     }
 
     /** Asks for the machine's plan between two of the instance's entries. The machine may remember what it has checked. */

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.upgrade.replica;
 
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.DeployedJars;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.MachineLostException;
@@ -9,7 +10,6 @@ import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.MachineStore;
 import io.dsfm.ratis.node.instance.ProcessReplicas;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -60,9 +61,8 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     /** The build that last ran each version. */
     private final Map<Integer, BuildStore> ran = new ConcurrentHashMap<>();
 
-    private final Maker maker;
+    private final NodeConfig config;
     private final SnapshotStore snapshots;
-    private final int outputBytesMax;
     private final StateDigests digests;
     private final AtomicReference<@Nullable VersionTrial> trial = new AtomicReference<>();
     /** The version of the log's first entry. */
@@ -79,40 +79,27 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     /** The empty machine that a trial has prepared, between {@link #takeStandby} and {@link #convert}. */
     private @Nullable StateMachine prepared;
 
-    /** Creates a build's store. Called on first use, since it may start a host process. */
-    @FunctionalInterface
-    public interface Maker {
-        /** Creates the store. */
-        ReplicaStore make(Build build) throws IOException;
-    }
-
-    /**
-     * Creates the store without starting a host process.
-     *
-     * @param builds in order of preference
-     * @param version the version of the node's data
-     * @param outputBytesMax the maximum output size for one input
-     */
+    /** Starts no host process. The builds are in order of preference, and {@code version} is that of the node's data. */
     public VersionedReplicas(
-            List<Build> builds,
-            int version,
-            Maker maker,
-            SnapshotStore snapshots,
-            int outputBytesMax,
-            StateDigests digests) {
-        this.builds = builds.stream()
-                .map(build -> new BuildStore(build, maker, () -> onLost.run()))
-                .toList();
-        this.maker = maker;
+            List<Build> builds, int version, NodeConfig config, SnapshotStore snapshots, StateDigests digests) {
+        this.config = config;
         this.snapshots = snapshots;
+        this.builds = builds.stream().map(this::newStore).toList();
         this.first = version;
-        this.current = isInstalled(version) ? version : builds.get(0).version();
-        this.outputBytesMax = outputBytesMax;
+        this.current = first(this.builds, version).isPresent()
+                ? version
+                : builds.get(0).version();
         this.digests = digests;
     }
 
-    private boolean isInstalled(int version) {
-        return builds.stream().anyMatch(build -> Builds.executes(build.provider(), version));
+    private BuildStore newStore(Build build) {
+        return new BuildStore(build, config, snapshots, () -> onLost.run());
+    }
+
+    private static Optional<BuildStore> first(List<BuildStore> among, int version) {
+        return among.stream()
+                .filter(each -> Builds.executes(each.provider(), version))
+                .findFirst();
     }
 
     /** Replaces the builds. The running build stays in any case. */
@@ -121,8 +108,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         builds.forEach(store -> old.put(store.build(), store));
         builds = Stream.concat(next.stream(), Stream.of(build()))
                 .distinct()
-                .map(build ->
-                        old.containsKey(build) ? old.remove(build) : new BuildStore(build, maker, () -> onLost.run()))
+                .map(build -> old.containsKey(build) ? old.remove(build) : newStore(build))
                 .toList();
         ran.values().removeAll(old.values());
         old.values().forEach(BuildStore::dispose);
@@ -150,9 +136,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     }
 
     private Optional<BuildStore> admitted(int version) {
-        return admitted(jars).stream()
-                .filter(each -> Builds.executes(each.provider(), version))
-                .findFirst();
+        return first(admitted(jars), version);
     }
 
     public boolean canExecute(int version) {
@@ -170,8 +154,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
                 .map(BuildStore::build)
                 .sorted(Comparator.comparing(build -> !build.equals(preferred)))
                 .toList();
-        VersionedReplicas copy =
-                new VersionedReplicas(order, first, maker, snapshots, outputBytesMax, StateDigests.NONE);
+        VersionedReplicas copy = new VersionedReplicas(order, first, config, snapshots, StateDigests.NONE);
         copy.jars = jars;
         copy.onTrial = preferred;
         return copy;
@@ -185,9 +168,8 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         // Any build will do for the empty machine that waits for a snapshot, which then names the jar.
         return ran.computeIfAbsent(
                 version,
-                key -> Stream.concat(admitted(jars).stream(), builds.stream())
-                        .filter(build -> Builds.executes(build.provider(), version))
-                        .findFirst()
+                key -> admitted(version)
+                        .or(() -> first(builds, version))
                         .orElseThrow(() -> new VersionException(version)));
     }
 
@@ -225,7 +207,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         closeLatest(); // first, so that two states never compete for memory
         int version = current;
         Replica replica =
-                new Replica(of(version).machine(version), version, this, outputBytesMax, snapshots.newKeyFile());
+                new Replica(of(version).machine(version), version, this, outputBytesMax(), snapshots.newKeyFile());
         replica.digests(digests);
         latest = replica;
         return replica;
@@ -261,7 +243,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     Replica restore(long index, UnaryOperator<InputStream> filter) throws IOException {
         SnapshotName newest = snapshots.newestThrough(index);
         int version = newest == null ? first : SnapshotFile.versionOf(newest.file());
-        if (isInstalled(version)) {
+        if (first(builds, version).isPresent()) {
             current = version;
         } else if (newest == null) { // a snapshot throws too, but first names the jar to fetch
             throw new VersionException(version);
@@ -308,8 +290,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     @Override
     public @Nullable StateMachine takeStandby(int to, EntryId activation, long chainDigest) {
         VersionTrial last = trial.getAndSet(null);
-        if (last != null
-                && !admitted(jars).stream().map(BuildStore::build).toList().contains(last.target())) {
+        if (last != null && admitted(jars).stream().map(BuildStore::build).noneMatch(last.target()::equals)) {
             last.end(); // the trial was for another jar
             last = null;
         }
@@ -420,7 +401,8 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
             return last;
         }
         endTrial();
-        VersionTrial next = VersionTrial.start(instance, this, from, target, request);
+        VersionTrial next = new VersionTrial(instance, this, from, target, request);
+        next.start();
         trial.set(next);
         return next;
     }
@@ -456,7 +438,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
     }
 
     int outputBytesMax() {
-        return outputBytesMax;
+        return config.limits().outputBytes();
     }
 
     @Override
@@ -477,28 +459,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public @Nullable ProcessReplicas process() {
-        MachineStore store = running().opened();
-        return store == null ? null : store.process();
-    }
-
-    @Override
-    public boolean isLost() {
-        MachineStore store = running().opened();
-        return store != null && store.isLost();
-    }
-
-    @Override
-    public long processId() {
-        MachineStore store = running().opened();
-        return store == null ? 0 : store.processId();
-    }
-
-    @Override
-    public void allowMoreTime() {
-        MachineStore store = running().opened();
-        if (store != null) {
-            store.allowMoreTime();
-        }
+        return running().opened();
     }
 
     @Override
@@ -508,12 +469,7 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
 
     @Override
     public void abandon(String why) {
-        for (BuildStore build : builds) {
-            MachineStore store = build.opened();
-            if (store != null) {
-                store.abandon(why);
-            }
-        }
+        builds.stream().map(BuildStore::opened).filter(Objects::nonNull).forEach(host -> host.abandon(why));
     }
 
     @Override

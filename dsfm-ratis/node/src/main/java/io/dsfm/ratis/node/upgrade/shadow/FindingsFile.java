@@ -15,12 +15,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URISyntaxException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.CodeSource;
-import java.security.DigestInputStream;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -53,7 +53,8 @@ final class FindingsFile {
      * @param directory the node's data directory
      * @param provider locates the classes if the profile names no jar
      */
-    FindingsFile(Path directory, InstanceProfile profile, StateMachineProvider provider) throws IOException {
+    FindingsFile(Path directory, InstanceProfile profile, StateMachineProvider provider)
+            throws IOException, NoSuchAlgorithmException {
         this.directory = directory;
         String settings = new TreeMap<>(profile.settings()).toString();
         this.name = "candidate-" + profile.label().replaceAll("[^A-Za-z0-9._-]", "_") + "-"
@@ -61,15 +62,16 @@ final class FindingsFile {
         Path jar = profile.jar();
         ProcessOptions process = profile.process();
         List<String> program = process == null ? List.of() : process.command();
-        MessageDigest digest = sha256();
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        CodeSource origin = Variants.classOf(provider).getProtectionDomain().getCodeSource();
         if (jar != null) {
             add(digest, jar);
         } else if (Variants.isFromSource(provider)) {
             for (Path entry : ApplicationClassPath.ofProcess().entries()) {
                 add(digest, entry);
             }
-        } else {
-            addOrigin(digest, provider);
+        } else if (origin != null) {
+            add(digest, Path.of(URI.create(origin.getLocation().toString())));
         }
         for (String part : program) {
             digest.update(part.getBytes(UTF_8));
@@ -80,38 +82,15 @@ final class FindingsFile {
         this.fingerprint = HexFormat.of().formatHex(digest.digest()) + " " + settings;
     }
 
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
-    }
-
-    private static void addOrigin(MessageDigest digest, StateMachineProvider provider) throws IOException {
-        CodeSource source = Variants.classOf(provider).getProtectionDomain().getCodeSource();
-        if (source == null) {
-            return; // loaded by the bootstrap class loader
-        }
-        try {
-            add(digest, Path.of(source.getLocation().toURI()));
-        } catch (URISyntaxException e) {
-            throw new IOException("invalid class location: " + source.getLocation(), e);
-        }
-    }
-
     /** Hashes a file or directory tree, and the jars on a jar's manifest class path. Ignores a missing path. */
     private static void add(MessageDigest digest, Path classes) throws IOException {
         if (!Files.exists(classes)) {
             return;
         }
         try (Stream<Path> files = Files.walk(classes)) {
-            List<Path> all = files.filter(Files::isRegularFile).sorted().toList();
-            for (Path file : all) {
+            for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 digest.update(classes.relativize(file).toString().getBytes(UTF_8));
-                try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
-                    in.transferTo(OutputStream.nullOutputStream());
-                }
+                Files.copy(file, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
             }
         }
         if (classes.toString().endsWith(".jar")) {

@@ -1,9 +1,10 @@
 package io.dsfm.ratis.node.upgrade.shadow;
 
 import io.dsfm.ratis.config.InstanceProfile;
-import io.dsfm.ratis.config.ProcessOptions;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.remote.RemoteMachines;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -27,21 +28,12 @@ final class MachineFactory {
     private volatile @Nullable ThreadedMachine threaded;
     private volatile boolean isClosed;
 
-    /**
-     * Starts the host process, if the profile has one, without waiting for it.
-     *
-     * @param provider the build's provider, for its names and version
-     * @param timeout the time limit for one input
-     * @throws IOException if the program cannot be started
-     */
-    MachineFactory(InstanceProfile profile, StateMachineProvider provider, int outputBytesMax, Duration timeout)
-            throws IOException {
-        this.profile = profile;
-        this.provider = provider;
-        this.timeout = timeout;
-        ProcessOptions process = profile.process();
-        this.processes =
-                process == null ? null : new RemoteMachines(profile, process, provider, outputBytesMax, timeout);
+    /** Starts the host process, if the build has one, without waiting for it. */
+    MachineFactory(Build build, NodeConfig config) throws IOException {
+        this.profile = build.profile();
+        this.provider = build.provider();
+        this.timeout = config.arbiter().stall();
+        this.processes = profile.process() == null ? null : build.startProcess(config);
     }
 
     /**
@@ -67,8 +59,7 @@ final class MachineFactory {
         ThreadedMachine next = new ThreadedMachine(profile.label(), timeout);
         threaded = next;
         StateMachineProvider reloaded = reload();
-        next.begin(() -> reloaded.create(profile.settings()));
-        return next;
+        return next.begin(() -> reloaded.create(profile.settings()));
     }
 
     /** Reloads the jar, so that static state from the previous machine cannot affect the next one. */

@@ -2,24 +2,30 @@ package io.dsfm.ratis.node.upgrade.shadow;
 
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.LogPins;
+import io.dsfm.ratis.node.remote.CounterexampleSearch;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.node.upgrade.version.ComparedVersions;
 import io.dsfm.ratis.node.upgrade.version.Findings;
+import io.dsfm.ratis.node.upgrade.version.MinimalCounterexample;
+import io.dsfm.ratis.node.upgrade.version.SearchMain;
 import io.dsfm.ratis.node.upgrade.version.VersionPair;
 import io.dsfm.ratis.proto.CandidateStatus;
+import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.VersionComparison;
 import io.dsfm.ratis.raft.storage.SnapshotName;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
-import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
+import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +63,7 @@ public final class ShadowAgent {
 
     private final NodeConfig config;
     private final Build next;
+    private final String label;
     private final List<Build> installed;
     private final EntryFeed feed;
     private final SnapshotStore store;
@@ -64,11 +71,14 @@ public final class ShadowAgent {
     private final RateLimitedWarning warning = new RateLimitedWarning();
     private final Thread thread;
     private volatile boolean isStopped;
+
+    /** Whether the group now runs the shadow's version, so that there is nothing left to compare. */
     private volatile boolean isInUse;
     /** The findings against the group's current version. */
     private volatile Findings findings;
 
-    private ShadowSetup setup;
+    private InstanceProfile baseline;
+    private ComparedVersions versions;
     private volatile @Nullable MachineFactory earlier;
     private volatile @Nullable MachineFactory later;
     private volatile @Nullable VersionPair running;
@@ -101,25 +111,28 @@ public final class ShadowAgent {
         this.installed = installed;
         this.feed = feed;
         this.store = store;
-        this.setup = setupAgainst(installed.get(0), installed.get(0).version());
-        this.findings = new Findings(setup.versions());
-        this.search = new CounterexampleSearch(next.profile().label());
-        this.thread = Daemons.named("shadow-" + next.profile().label()).newThread(this::run);
+        this.label = next.profile().label();
+        this.search = new CounterexampleSearch(next.profile());
+        this.thread = Daemons.named("shadow-" + label).newThread(this::run);
+        compareWith(installed.get(0), installed.get(0).version());
     }
 
-    private ShadowSetup setupAgainst(Build build, int version) {
-        return ShadowSetup.of(
-                next,
-                build,
-                version,
-                config.limits().outputBytes(),
-                config.arbiter().stall());
+    /** The shadow runs its own copy of the baseline, with its own process options unless either is an external program. */
+    private void compareWith(Build build, int version) {
+        ProcessOptions options = next.profile().hasProgram()
+                ? ProcessOptions.DEFAULT
+                : next.profile().process();
+        baseline = (build.profile().hasProgram()
+                        ? build.profile()
+                        : build.profile().in(options))
+                .asShadow();
+        versions = new ComparedVersions(build.provider(), build.profile().label(), version, next.provider(), label);
+        findings = new Findings(versions);
     }
 
     /** Starts the shadow. The log must be readable. */
     void start() {
         thread.start();
-        search.start();
     }
 
     /** Kills the shadow's processes and waits a bounded time for its thread. */
@@ -147,20 +160,14 @@ public final class ShadowAgent {
             } catch (VersionException e) {
                 LOG.info(
                         "the group switched versions, restarting the shadow: shadow={}, version={}",
-                        next.profile().label(),
+                        label,
                         e.version());
                 switchedTo = e.version();
                 switchedAfterSnapshot = store.latestIndex();
-            } catch (IOException
-                    | RuntimeException
-                    | Error e) { // catch whatever the shadow throws, since an uncaught exception stops the node
+            } catch (IOException | RuntimeException | Error e) { // an uncaught exception would stop the node
                 if (!isStopped) {
                     problem = "restarting the comparison: " + e.getMessage();
-                    warning.log(
-                            LOG,
-                            Level.WARN,
-                            "restart",
-                            "shadow=" + next.profile().label() + ", " + problem);
+                    warning.log(LOG, Level.WARN, "restart", "shadow=" + label + ", " + problem);
                 }
             } finally {
                 busySinceNanos = 0;
@@ -176,15 +183,12 @@ public final class ShadowAgent {
     private void resume() {
         try {
             FindingsFile stored = new FindingsFile(config.dataDirectory(), next.profile(), next.provider());
-            VersionComparison before = stored.read(setup.versions().earlierVersion());
+            VersionComparison before = stored.read(versions.earlierVersion());
             findings.resume(before);
             cursor = new Cursor(0, Math.max(cursor.sequence(), before.getLastSequence()), 0);
             file = stored;
-        } catch (IOException | RuntimeException e) {
-            LOG.warn(
-                    "cannot load the shadow's saved findings: shadow={}",
-                    next.profile().label(),
-                    e);
+        } catch (IOException | NoSuchAlgorithmException | RuntimeException e) {
+            LOG.warn("cannot load the shadow's saved findings: shadow={}", label, e);
         }
     }
 
@@ -224,12 +228,11 @@ public final class ShadowAgent {
             problem = isInUse ? "" : "the node does not have version " + version + ", which the group runs";
             return false;
         }
-        if (version != setup.versions().earlierVersion()) {
-            setup = setupAgainst(build, version);
-            findings = new Findings(setup.versions());
+        if (version != versions.earlierVersion()) {
+            compareWith(build, version);
             resume();
         }
-        if (!setup.versions().isReadable()) {
+        if (!versions.isReadable()) {
             problem = "the shadow cannot read the state of version " + version + ", which the group runs";
             return false;
         }
@@ -266,21 +269,21 @@ public final class ShadowAgent {
 
     /** Compares entries until the shadow is stopped or something fails. */
     private void compare() throws IOException {
-        MachineFactory ofGroup = setup.earlierMachines();
+        MachineFactory ofGroup = new MachineFactory(new Build(baseline, versions.earlier()), config);
         earlier = ofGroup;
-        MachineFactory own = setup.laterMachines();
+        MachineFactory own = new MachineFactory(next, config);
         later = own;
         if (isStopped) {
             return; // stop() may have run before the factories were published
         }
         VersionPair pair = new VersionPair(
-                setup.versions(),
+                versions,
                 ofGroup.create(),
                 own::create,
-                setup.outputBytesMax(),
+                config.limits().outputBytes(),
                 store.newKeyFile(),
                 findings,
-                (kind, recording) -> search.offer(setup, findings, kind, recording),
+                this::onNewKind,
                 System::nanoTime);
         running = pair;
         while (!isStopped) {
@@ -346,6 +349,14 @@ public final class ShadowAgent {
         }
     }
 
+    private void onNewKind(String kind, List<String> recording) {
+        Findings current = findings;
+        var wanted = new MinimalCounterexample(versions, config.limits().outputBytes(), kind);
+        String request =
+                SearchMain.request(wanted, baseline.jar(), next.profile().jar(), recording);
+        search.offer(request, found -> current.onCounterexample(kind, found));
+    }
+
     private void restore(VersionPair pair) throws IOException {
         SnapshotName newest = store.newestThrough(feed.committed().index());
         if (newest != null) {
@@ -364,27 +375,15 @@ public final class ShadowAgent {
         return next.profile();
     }
 
-    /** Whether the group now runs the shadow's version, so that there is nothing left to compare. */
-    public boolean isInUse() {
-        return isInUse;
-    }
-
     /** Whether the shadow has compared nothing yet, but is still working through the log up to {@code index}. */
-    public boolean isAboutToCompare(long index) {
+    public boolean isAboutToCompare(int version, long index) {
         VersionComparison found = differences();
-        return !isStopped
-                && !isInUse
-                && caughtUpIndex < index
-                && found.getCompared() == 0
-                && found.getTrouble().isEmpty();
+        boolean isStarting = found.getCompared() == 0 && found.getTrouble().isEmpty() && caughtUpIndex < index;
+        return isStarting && next.version() == version && !isStopped && !isInUse;
     }
 
     boolean hasCaughtUp() {
         return caughtUpIndex >= 0;
-    }
-
-    public StateMachineProvider provider() {
-        return next.provider();
     }
 
     /** Returns the index of the last executed entry. */
@@ -397,13 +396,23 @@ public final class ShadowAgent {
         return cursor.sequence();
     }
 
-    /** Returns the pid of the shadow's host process, or 0 if there is none. */
-    public long processId() {
+    InstanceStatus describe(int ordinal, long reachedSequence) {
+        CandidateStatus status = status();
         MachineFactory machines = later;
-        return machines == null ? 0 : machines.processId();
+        return InstanceStatus.newBuilder()
+                .setOrdinal(ordinal)
+                .setVariant(next.profile().variant())
+                .setName(label)
+                .setSpecificationVersion(next.version())
+                .setProcessId(machines == null ? 0 : machines.processId())
+                .setState(isInUse ? "in use" : status.getTrouble().isEmpty() ? "compared" : "in trouble")
+                .setAppliedIndex(index())
+                .setSequence(sequence())
+                .setBehindInputs(Math.max(0, reachedSequence - sequence()))
+                .setCandidate(status)
+                .build();
     }
 
-    /** Returns the shadow's counters. */
     public CandidateStatus status() {
         VersionComparison found = findings.report();
         return CandidateStatus.newBuilder()

@@ -4,7 +4,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
-import io.dsfm.ratis.proto.CandidateStatus;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.InstanceStatus;
 import java.util.ArrayList;
@@ -21,11 +20,6 @@ public final class Shadows {
 
     /** No shadows, or none started yet. */
     public static final Shadows NONE = new Shadows(List.of());
-
-    private static final String COMPARED = "compared";
-    private static final String IN_TROUBLE = "in trouble";
-    /** The group has switched to the shadow's version, which the regular instances now run. */
-    private static final String IN_USE = "in use";
 
     private final List<ShadowAgent> configured;
     private volatile @Nullable ShadowAgent deployed;
@@ -90,21 +84,7 @@ public final class Shadows {
      */
     public List<InstanceStatus> status(int firstOrdinal, long reachedSequence) {
         List<InstanceStatus> all = new ArrayList<>();
-        for (ShadowAgent agent : agents()) {
-            CandidateStatus status = agent.status();
-            all.add(InstanceStatus.newBuilder()
-                    .setOrdinal(firstOrdinal + all.size())
-                    .setVariant(agent.profile().variant())
-                    .setName(agent.profile().label())
-                    .setSpecificationVersion(agent.provider().specificationVersion())
-                    .setProcessId(agent.processId())
-                    .setState(agent.isInUse() ? IN_USE : status.getTrouble().isEmpty() ? COMPARED : IN_TROUBLE)
-                    .setAppliedIndex(agent.index())
-                    .setSequence(agent.sequence())
-                    .setBehindInputs(Math.max(0, reachedSequence - agent.sequence()))
-                    .setCandidate(status)
-                    .build());
-        }
+        agents().forEach(agent -> all.add(agent.describe(firstOrdinal + all.size(), reachedSequence)));
         return all;
     }
 

@@ -4,17 +4,16 @@ import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.node.upgrade.version.Machines;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.HangDetector;
-import io.dsfm.statemachine.InputContext;
-import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -32,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread calls it; any thread may close it.
  */
-final class ThreadedMachine implements StateMachine, AutoCloseable {
+final class ThreadedMachine implements AutoCloseable {
 
     private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(1);
-    /** For operations on the whole state, which a new machine would only start over. */
-    private static final Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
+    /** The operations on the whole state have no time limit, because a new machine would only start them over. */
+    private static final Set<String> UNLIMITED = Set.of("writeSnapshot", "restoreSnapshot", "digest");
 
     private static final long CHECK_MILLIS = 50;
     private static final long CLOSE_MILLIS = 1_000;
@@ -68,24 +67,30 @@ final class ThreadedMachine implements StateMachine, AutoCloseable {
         }
     }
 
-    /** Creates the state machine on the dedicated thread, since its constructor may hang too. */
-    void begin(Supplier<StateMachine> source) {
+    /** Creates the state machine on the dedicated thread, since its constructor may hang too, and returns its proxy. */
+    StateMachine begin(Supplier<StateMachine> source) {
         call(CREATE_TIMEOUT, () -> machine = source.get());
+        Class<?>[] types = {StateMachine.class, AutoCloseable.class};
+        return (StateMachine) Proxy.newProxyInstance(StateMachine.class.getClassLoader(), types, this::invoke);
     }
 
-    private StateMachine machine() {
-        return Objects.requireNonNull(machine, "not started");
+    private @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Exception {
+        if (method.getDeclaringClass() != StateMachine.class) {
+            return method.getName().equals("equals") ? proxy == arguments[0] : method.invoke(this, arguments);
+        }
+        Duration limit = UNLIMITED.contains(method.getName()) ? Duration.ofNanos(Long.MAX_VALUE) : timeout;
+        try {
+            return call(limit, () -> method.invoke(machine, arguments));
+        } catch (UncheckedIOException e) {
+            throw method.getExceptionTypes().length > 0 ? e.getCause() : e;
+        }
     }
 
     private <T> T call(Duration limit, Callable<T> task) {
-        Future<T> result;
         try {
-            result = executor.submit(task);
+            return await(executor.submit(task), limit);
         } catch (RejectedExecutionException e) {
             throw new MachineLostException("the state machine is closed", e);
-        }
-        try {
-            return await(result, limit);
         } catch (TimeoutException e) {
             isHanging = true;
             executor.shutdownNow();
@@ -94,8 +99,11 @@ final class ThreadedMachine implements StateMachine, AutoCloseable {
             Thread.currentThread().interrupt();
             throw new MachineLostException("interrupted", e);
         } catch (ExecutionException e) {
-            // Errors and checked exceptions are wrapped.
-            throw e.getCause() instanceof RuntimeException thrown ? thrown : new IllegalStateException(e.getCause());
+            Throwable cause = e.getCause() instanceof InvocationTargetException call ? call.getCause() : e.getCause();
+            if (cause instanceof IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+            throw cause instanceof RuntimeException thrown ? thrown : new IllegalStateException(cause);
         }
     }
 
@@ -138,69 +146,5 @@ final class ThreadedMachine implements StateMachine, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    @Override
-    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
-        call(timeout, Executors.callable(() -> machine().execute(context, input, outputs)));
-    }
-
-    @Override
-    public void onTimer(InputContext context, long timerId, Outputs outputs) {
-        call(timeout, Executors.callable(() -> machine().onTimer(context, timerId, outputs)));
-    }
-
-    @Override
-    public byte[] query(ByteBuffer query) {
-        return call(timeout, () -> machine().query(query));
-    }
-
-    @Override
-    public void writeSnapshot(OutputStream out) throws IOException {
-        transfer(() -> machine().writeSnapshot(out));
-    }
-
-    @Override
-    public void restoreSnapshot(InputStream in) throws IOException {
-        transfer(() -> machine().restoreSnapshot(in));
-    }
-
-    @Override
-    public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
-        transfer(() -> machine().restoreSnapshot(specificationVersion, in));
-    }
-
-    private interface Transfer {
-        void run() throws IOException;
-    }
-
-    private void transfer(Transfer transfer) throws IOException {
-        try {
-            call(UNLIMITED, () -> {
-                try {
-                    transfer.run();
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-                return this;
-            });
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
-        }
-    }
-
-    @Override
-    public void onActiveVersion(int version) {
-        call(timeout, Executors.callable(() -> machine().onActiveVersion(version)));
-    }
-
-    @Override
-    public boolean hasBackgroundWork() {
-        return call(timeout, () -> machine().hasBackgroundWork());
-    }
-
-    @Override
-    public long digest() {
-        return call(UNLIMITED, () -> machine().digest());
     }
 }

@@ -7,6 +7,7 @@ import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +49,12 @@ public final class Builds {
      */
     public static <T> @Nullable T successor(
             List<T> builds, Function<T, StateMachineProvider> providerOf, int from, int to) {
-        List<T> able = builds.stream()
+        Comparator<StateMachineProvider> preference = Comparator.comparingInt(
+                build -> switchesInPlace(build, from, to) ? 0 : continues(build, from, to) ? 1 : 2);
+        return builds.stream()
                 .filter(build -> executes(providerOf.apply(build), to))
-                .toList();
-        return able.stream()
-                .filter(build -> switchesInPlace(providerOf.apply(build), from, to))
+                .sorted(Comparator.comparing(providerOf, preference))
                 .findFirst()
-                .or(() -> able.stream()
-                        .filter(build -> continues(providerOf.apply(build), from, to))
-                        .findFirst())
-                .or(() -> able.stream().findFirst())
                 .orElse(null);
     }
 
@@ -95,6 +92,9 @@ public final class Builds {
             machine.onActiveVersion(to);
         } else {
             machine.restoreSnapshot(from, in);
+        }
+        if (in.read() >= 0) {
+            throw new IOException("the state machine did not read the whole snapshot");
         }
     }
 }

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.upgrade.version;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -16,12 +17,12 @@ final class DifferenceKinds {
 
     /** Maps each event type that differs to a prefix that says how: "no ", "other " or "new ". */
     static Map<String, String> events(Given earlier, Given later, TextFormat format) {
-        Map<Integer, List<byte[]>> before = byType(earlier);
-        Map<Integer, List<byte[]>> after = byType(later);
+        Map<Integer, List<ByteBuffer>> before = byType(earlier);
+        Map<Integer, List<ByteBuffer>> after = byType(later);
         Map<String, String> found = new LinkedHashMap<>();
         before.forEach((type, events) -> {
-            List<byte[]> others = after.getOrDefault(type, List.of());
-            if (!areSame(events, others)) {
+            List<ByteBuffer> others = after.getOrDefault(type, List.of());
+            if (!events.equals(others)) {
                 found.put(name(type, format), others.isEmpty() ? "no " : "other ");
             }
         });
@@ -34,12 +35,12 @@ final class DifferenceKinds {
     }
 
     /** Returns a short description, such as {@code reply, new fee}. */
-    static String describe(Given earlier, Given later, TextFormat format) {
+    static String describe(Given earlier, Given later, Map<String, String> events) {
         List<String> parts = new ArrayList<>();
         if (!Arrays.equals(earlier.reply(), later.reply())) {
             parts.add("reply");
         }
-        events(earlier, later, format).forEach((type, change) -> parts.add(change + type));
+        events.forEach((type, change) -> parts.add(change + type));
         if (!earlier.timers().equals(later.timers())) {
             parts.add("timers");
         }
@@ -50,19 +51,11 @@ final class DifferenceKinds {
         return OutputText.line(() -> format.formatEventType(type));
     }
 
-    private static Map<Integer, List<byte[]>> byType(Given given) {
-        Map<Integer, List<byte[]>> byType = new LinkedHashMap<>();
+    private static Map<Integer, List<ByteBuffer>> byType(Given given) {
+        Map<Integer, List<ByteBuffer>> byType = new LinkedHashMap<>();
         for (Event event : given.events()) {
-            byType.computeIfAbsent(event.type(), type -> new ArrayList<>()).add(event.bytes());
+            byType.computeIfAbsent(event.type(), type -> new ArrayList<>()).add(ByteBuffer.wrap(event.bytes()));
         }
         return byType;
-    }
-
-    private static boolean areSame(List<byte[]> some, List<byte[]> others) {
-        boolean isSame = some.size() == others.size();
-        for (int i = 0; isSame && i < some.size(); i++) {
-            isSame = Arrays.equals(some.get(i), others.get(i));
-        }
-        return isSame;
     }
 }

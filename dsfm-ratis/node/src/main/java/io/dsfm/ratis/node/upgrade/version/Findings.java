@@ -65,15 +65,11 @@ public final class Findings {
                 .setLaterVersion(versions.laterVersion());
     }
 
-    /** Continues from a saved comparison of the same two versions. */
+    /** Continues from a saved comparison of the same two versions. Call it before anything is recorded. */
     public synchronized void resume(VersionComparison before) {
-        sums.setCompared(before.getCompared())
-                .setUnintended(before.getUnintended())
-                .setIntended(before.getIntended())
-                .setLeftOut(before.getLeftOut())
-                .setRestored(before.getRestored())
-                .setFirstSequence(before.getFirstSequence())
-                .setLastSequence(before.getLastSequence());
+        sums.mergeFrom(
+                before.toBuilder().clearEarlier().clearLater().clearTrouble().build());
+        sums.clearInputs().clearEvents().clearKinds();
         inputs.resume(before.getInputsList());
         events.resume(before.getEventsList());
         before.getKindsList()
@@ -110,25 +106,14 @@ public final class Findings {
                 found.add(new EventKind(type, intent));
             }
         });
-        return sample(
-                compared,
-                DifferenceKinds.describe(earlier, later, laterFormat)
-                        + (failure.isEmpty() ? "" : ", " + OutputText.line(() -> failure)),
-                intent,
-                found,
-                () -> OutputText.of(earlier, earlierFormat),
-                () -> OutputText.of(later, laterFormat));
+        String differsIn = DifferenceKinds.describe(earlier, later, differing)
+                + (failure.isEmpty() ? "" : ", " + OutputText.line(() -> failure));
+        return sample(compared, differsIn, intent, found, earlier, () -> OutputText.of(later, laterFormat));
     }
 
     /** Records that the later version failed on an input, which is never intended. */
     void onFailure(Compared compared, Given earlier, String what, String failure) {
-        sample(
-                compared,
-                what,
-                Intent.UNINTENDED,
-                List.of(),
-                () -> OutputText.of(earlier, earlierFormat),
-                () -> OutputText.ofFailure(failure));
+        sample(compared, what, Intent.UNINTENDED, List.of(), earlier, () -> OutputText.ofFailure(failure));
     }
 
     private @Nullable String sample(
@@ -136,7 +121,7 @@ public final class Findings {
             String differsIn,
             Intent intent,
             List<EventKind> found,
-            Supplier<VersionOutput> earlier,
+            Given earlier,
             Supplier<VersionOutput> later) {
         String type = count(compared, type(compared), intent, found);
         boolean isIntended = intent != Intent.UNINTENDED;
@@ -152,7 +137,7 @@ public final class Findings {
                         .setTimestampNanos(compared.timestampNanos())
                         .setClientId(compared.clientId())
                         .setInput(text(compared))
-                        .setEarlier(earlier.get())
+                        .setEarlier(OutputText.of(earlier, earlierFormat))
                         .setLater(later.get())
                         .build();
         synchronized (this) {
@@ -191,7 +176,7 @@ public final class Findings {
 
     private String type(Compared compared) {
         ByteBuffer input = compared.input();
-        return input == null ? TIMER : OutputText.line(() -> laterFormat.formatInputType(input.slice()));
+        return input == null ? TIMER : OutputText.inputType(input, laterFormat);
     }
 
     private String text(Compared compared) {

@@ -69,7 +69,8 @@ public record MinimalCounterexample(ComparedVersions versions, int outputBytesMa
 
     private boolean isReproducedBy(Recording recording) {
         try (Run run = new Run()) {
-            return run.execute(recording);
+            recording.lines().forEach(line -> run.execute(line.split(" ", -1)));
+            return run.found.contains(kind);
         } catch (ExecutionException e) {
             return false; // the earlier version failed on these inputs
         }
@@ -92,13 +93,6 @@ public record MinimalCounterexample(ComparedVersions versions, int outputBytesMa
         private final Map<Long, Long> numbers = new HashMap<>();
         private long index;
         private long nanos = START_NANOS;
-
-        boolean execute(Recording recording) {
-            for (String line : recording.lines()) {
-                execute(line.split(" ", -1));
-            }
-            return found.contains(kind);
-        }
 
         @Override
         public void close() {

@@ -62,14 +62,16 @@ public final class OutputText {
 
     /** Returns the reply, the events and the timer changes as one line. */
     public static String output(Given given, TextFormat format) {
-        VersionOutput output = of(given, format);
-        List<String> parts = new ArrayList<>();
-        if (!output.getReply().isEmpty()) {
-            parts.add(output.getReply());
-        }
+        return line(() -> String.join("; ", parts(of(given, format))));
+    }
+
+    /** Returns the failure, the reply, the events and the timer changes, or else the word "nothing". */
+    public static List<String> parts(VersionOutput output) {
+        List<String> parts = new ArrayList<>(List.of(output.getFailure(), output.getReply()));
+        parts.removeIf(String::isEmpty);
         output.getEventsList().forEach(event -> parts.add("event " + event));
         output.getTimersList().forEach(timer -> parts.add("timer " + timer));
-        return parts.isEmpty() ? "nothing" : line(() -> String.join("; ", parts));
+        return parts.isEmpty() ? List.of("nothing") : parts;
     }
 
     /** Returns an input as one line. */

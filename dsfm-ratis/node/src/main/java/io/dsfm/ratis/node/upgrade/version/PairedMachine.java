@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,20 +78,14 @@ final class PairedMachine implements StateMachine {
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         ByteBuffer copy = input.slice();
         first.execute(context, input, outputs);
-        last = mirror(
-                context.caller(),
-                copy,
-                true,
-                (machine, buffer) -> machine.execute(forSecond(context), copy.slice(), buffer));
+        last = mirror(context.caller(), copy, machine -> machine.execute(forSecond(context), copy.slice(), output));
     }
 
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
         wasStep = timerId == BACKGROUND_TIMER_ID && first.hasBackgroundWork();
         first.onTimer(context, timerId, outputs);
-        last = wasStep
-                ? null
-                : mirror("", null, false, (machine, buffer) -> machine.onTimer(forSecond(context), timerId, buffer));
+        last = wasStep ? null : mirror("", null, machine -> machine.onTimer(forSecond(context), timerId, output));
     }
 
     /** The log has no steps for the second machine, so it takes them all before it is compared. */
@@ -122,20 +117,14 @@ final class PairedMachine implements StateMachine {
             int activeVersion)
             implements InputContext {}
 
-    private interface Call {
-        void on(StateMachine machine, Output buffer);
-    }
-
-    private @Nullable Execution mirror(String caller, @Nullable ByteBuffer input, boolean isReplyDue, Call call) {
-        StateMachine machine = second;
-        if (machine == null) {
+    private @Nullable Execution mirror(String caller, @Nullable ByteBuffer input, Consumer<StateMachine> call) {
+        if (second == null) {
             return null;
         }
-        Output buffer = output;
-        buffer.begin(isReplyDue);
+        output.begin(input != null);
         try {
-            call.on(machine, buffer);
-            return new Execution(caller, input, buffer.end(), buffer.failure());
+            call.accept(second);
+            return new Execution(caller, input, output.end(), output.failure());
         } catch (Throwable e) {
             return new Execution(caller, input, null, e);
         }

@@ -32,15 +32,10 @@ final class RecentInputs {
     private long firstBytes;
     private long lastBytes;
     /** Whether execution started at the beginning of the log. */
-    private boolean isFromBeginning;
+    private final boolean isFromBeginning;
 
-    /** Clears the history, because later inputs run on an unrelated state. */
-    void restart(boolean isBeginning) {
-        first.clear();
-        last.clear();
-        firstBytes = 0;
-        lastBytes = 0;
-        isFromBeginning = isBeginning;
+    RecentInputs(boolean isFromBeginning) {
+        this.isFromBeginning = isFromBeginning;
     }
 
     void add(long index, long timestampNanos, long clientId, String caller, @Nullable ByteBuffer input) {

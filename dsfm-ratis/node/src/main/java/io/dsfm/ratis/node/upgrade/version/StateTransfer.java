@@ -9,14 +9,21 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.util.concurrent.CompletableFuture;
+import org.agrona.CloseHelper;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Streams a snapshot from one state machine into another, which may be of another version, without buffering all of it.
  *
- * <p>Threading: the caller must own both machines. A helper thread writes the snapshot, and has exited by the time
+ * <p>Threading: the caller must own both machines. A helper thread writes the snapshot, and has finished by the time
  * {@link #run} returns.
  */
 public final class StateTransfer {
+
+    static final int CHUNK_BYTES = 1 << 16;
 
     private StateTransfer() {}
 
@@ -42,57 +49,53 @@ public final class StateTransfer {
      */
     public static void run(StateMachine from, int version, StateMachineProvider build, StateMachine to, int target)
             throws IOException {
-        StatePipe pipe = new StatePipe();
-        Thread writer = Daemons.named("state-transfer").newThread(() -> write(from, pipe));
-        writer.start();
+        Pipe pipe;
         try {
-            InputStream in = new BufferedInputStream(pipe.in(), StatePipe.CHUNK_BYTES);
-            Builds.restore(build, to, version, target, in);
-            if (in.read() >= 0) {
-                throw new IOException("the state machine did not read the whole snapshot");
+            pipe = Pipe.open();
+        } catch (IOException e) {
+            throw new SourceException(e);
+        }
+        CompletableFuture<@Nullable Throwable> written = new CompletableFuture<>();
+        Throwable failure = null;
+        Throwable sourceFailure;
+        try (Pipe.SourceChannel source = pipe.source()) {
+            Daemons.start("state-transfer", () -> write(from, pipe.sink(), written));
+            try {
+                InputStream in = new BufferedInputStream(Channels.newInputStream(source), CHUNK_BYTES);
+                Builds.restore(build, to, version, target, in);
+            } catch (Throwable e) { // whatever the application throws
+                failure = e;
             }
-        } catch (MachineLostException | IOException e) {
-            requireComplete(pipe);
-            throw e;
-        } catch (RuntimeException | Error e) { // wrapped, to match what an out-of-process instance reports
-            requireComplete(pipe);
-            throw new IOException(e.toString(), e);
-        } finally {
-            pipe.close();
-            join(writer);
+            // Read now, because closing the pipe makes the writer fail too. An interrupt is not the target's fault
+            // either.
+            sourceFailure = failure != null && Thread.currentThread().isInterrupted() ? failure : written.getNow(null);
+        }
+        // Waits uninterruptibly, so that two threads never use the source machine at the same time.
+        Throwable finalFailure = written.join();
+        sourceFailure = failure == null ? finalFailure : sourceFailure;
+        if (sourceFailure != null) {
+            throw new SourceException(sourceFailure);
+        } else if (failure instanceof MachineLostException lost) {
+            throw lost;
+        } else if (failure != null) { // wrapped, to match what an out-of-process instance reports
+            throw failure instanceof IOException refusal ? refusal : new IOException(failure.toString(), failure);
         }
     }
 
-    private static void requireComplete(StatePipe pipe) throws SourceException {
-        Throwable failure = pipe.failure();
-        if (failure != null) {
-            throw new SourceException(failure);
-        }
-    }
-
-    private static void write(StateMachine from, StatePipe pipe) {
+    /** Reports its failure, or null, before it ends the stream, so that a truncated state is never taken for a whole one. */
+    private static void write(
+            StateMachine from, Pipe.SinkChannel sink, CompletableFuture<@Nullable Throwable> written) {
         try {
-            OutputStream out = new BufferedOutputStream(pipe.out(), StatePipe.CHUNK_BYTES);
+            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(sink), CHUNK_BYTES) {
+                @Override
+                public void close() {}
+            };
             from.writeSnapshot(out);
             out.flush();
-            pipe.end(null);
+            written.complete(null);
         } catch (Throwable e) {
-            pipe.end(e);
+            written.complete(e);
         }
-    }
-
-    /** Joins uninterruptibly, so that two threads never use the source machine at the same time. */
-    private static void join(Thread writer) {
-        boolean isInterrupted = false;
-        while (writer.isAlive()) {
-            try {
-                writer.join();
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
+        CloseHelper.quietClose(sink);
     }
 }

@@ -56,7 +56,7 @@ public final class TrialFile implements AutoCloseable {
                 return in.read(bytes, offset, length);
             }
         };
-        return new BufferedInputStream(watched, StatePipe.CHUNK_BYTES);
+        return new BufferedInputStream(watched, StateTransfer.CHUNK_BYTES);
     }
 
     /** Writes the snapshot of a machine that runs {@code version}. */
@@ -70,7 +70,7 @@ public final class TrialFile implements AutoCloseable {
                 out.write(bytes, offset, length);
             }
         };
-        OutputStream buffered = new BufferedOutputStream(watched, StatePipe.CHUNK_BYTES);
+        OutputStream buffered = new BufferedOutputStream(watched, StateTransfer.CHUNK_BYTES);
         long startNanos = System.nanoTime();
         machine.writeSnapshot(buffered);
         buffered.flush();
@@ -83,9 +83,6 @@ public final class TrialFile implements AutoCloseable {
                 watch(Channels.newInputStream(Objects.requireNonNull(file).position(0)), watcher);
         long startNanos = System.nanoTime();
         Builds.restore(build, machine, writtenBy, version, in);
-        if (in.read() >= 0) {
-            throw new IOException("the state machine did not read its whole snapshot");
-        }
         elapsedNanos += System.nanoTime() - startNanos;
     }
 

@@ -48,12 +48,12 @@ public final class VersionPair implements AutoCloseable {
     private final Findings findings;
     private final BiConsumer<String, List<String>> newKinds;
     private final LongSupplier nanoClock;
-    private final RecentInputs recent = new RecentInputs();
+    private RecentInputs recent = new RecentInputs(true);
     /** Inputs through this sequence were compared in an earlier run. */
     private long comparedThrough;
 
     /** Records a lost host process. Deferred until a new one runs, since the node may just be shutting down. */
-    private @Nullable Runnable lastLoss;
+    private Runnable lastLoss = () -> {};
 
     private byte @Nullable [] earlierSchema;
     private volatile boolean isRestoring;
@@ -91,7 +91,6 @@ public final class VersionPair implements AutoCloseable {
         this.newKinds = newKinds;
         this.nanoClock = nanoClock;
         this.retryNanos = nanoClock.getAsLong();
-        recent.restart(true);
     }
 
     /**
@@ -110,10 +109,6 @@ public final class VersionPair implements AutoCloseable {
         }
     }
 
-    private static MachineLostException lost(StateTransfer.SourceException e) {
-        return new MachineLostException("cannot snapshot the earlier version: " + e.getMessage(), e);
-    }
-
     /** Returns the replica of the earlier version, which tracks the group's state. */
     public Replica replica() {
         return replica;
@@ -128,7 +123,7 @@ public final class VersionPair implements AutoCloseable {
         dropLater();
         isStale = true;
         comparedThrough = alreadyCompared;
-        recent.restart(replica.sequence() == 0);
+        recent = new RecentInputs(replica.sequence() == 0);
     }
 
     /**
@@ -158,17 +153,10 @@ public final class VersionPair implements AutoCloseable {
 
     private void restoreIfStale() {
         boolean isWanted = isStale && replica.sequence() >= comparedThrough;
-        if (isWanted && nanoClock.getAsLong() - retryNanos >= 0) {
-            isRestoring = true;
-            try {
-                tryRestore();
-            } finally {
-                isRestoring = false;
-            }
+        if (!isWanted || nanoClock.getAsLong() - retryNanos < 0) {
+            return;
         }
-    }
-
-    private void tryRestore() {
+        isRestoring = true;
         StateMachine next = machine.second();
         machine.second(null);
         try {
@@ -181,13 +169,10 @@ public final class VersionPair implements AutoCloseable {
             backoffNanos = 0;
             findings.onRestored();
             findings.onStalled("");
-            Runnable loss = lastLoss;
-            if (loss != null) {
-                lastLoss = null;
-                loss.run();
-            }
+            lastLoss.run();
+            lastLoss = () -> {};
         } catch (StateTransfer.SourceException e) {
-            throw lost(e);
+            throw new MachineLostException("cannot snapshot the earlier version: " + e.getMessage(), e);
         } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError | StackOverflowError e) {
             backoffNanos = Math.min(Math.max(2 * backoffNanos, RETRY_NANOS_MIN), RETRY_NANOS_MAX);
             retryNanos = nanoClock.getAsLong() + backoffNanos;
@@ -197,6 +182,7 @@ public final class VersionPair implements AutoCloseable {
             if (!isComparing()) {
                 Machines.close(next);
             }
+            isRestoring = false;
         }
     }
 
@@ -255,8 +241,7 @@ public final class VersionPair implements AutoCloseable {
     }
 
     private void onThrown(Compared compared, Given earlier, Throwable thrown) {
-        boolean isLost = thrown instanceof MachineLostException;
-        if (isLost) {
+        if (thrown instanceof MachineLostException) {
             String why = String.valueOf(thrown.getMessage());
             lastLoss = () -> findings.onFailure(compared, earlier, "its process is lost", why);
         } else {
@@ -264,13 +249,6 @@ public final class VersionPair implements AutoCloseable {
         }
         dropLater(); // so that a new machine is created
         resetLater();
-    }
-
-    private byte[] earlierSchema() {
-        if (earlierSchema == null) {
-            earlierSchema = versions.earlier().schema();
-        }
-        return earlierSchema;
     }
 
     /** Records a difference. It is a fix, and always intended, if only the earlier version failed on the input. */
@@ -281,7 +259,8 @@ public final class VersionPair implements AutoCloseable {
         Intent intent;
         String failure = "";
         try {
-            intent = isFix ? Intent.INTENDED : versions.later().intentOf(difference, earlierSchema());
+            earlierSchema = earlierSchema == null ? versions.earlier().schema() : earlierSchema;
+            intent = isFix ? Intent.INTENDED : versions.later().intentOf(difference, earlierSchema);
         } catch (RuntimeException | Error e) {
             intent = Intent.UNINTENDED;
             failure = "intentOf throws " + e;

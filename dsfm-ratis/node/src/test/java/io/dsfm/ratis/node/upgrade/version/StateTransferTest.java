@@ -103,6 +103,12 @@ final class StateTransferTest {
     }
 
     @Test
+    void aTruncatedStateIsRefusedEvenIfTheTargetAcceptsIt() {
+        assertThatThrownBy(() -> transfer(new Bytes(100_003, LARGE), 1, new Bytes(0, 100_003), 1))
+                .isInstanceOf(SourceException.class);
+    }
+
+    @Test
     void anErrorRefusesTheStateToo() {
         assertThatThrownBy(() -> transfer(new Bytes(10, 10), 1, new Bytes(0, -1), 2))
                 .isInstanceOf(IOException.class)
