@@ -247,8 +247,6 @@ abstract class SwitchCommand extends GroupCommand {
     /**
      * Returns the reasons against switching; empty if it is safe.
      *
-     * @param tried each member's answer
-     * @param voters the ids of the voters
      * @param reachable the nodes that answered a status request; if one of them then times out, it might have refused
      */
     static List<String> reasons(

@@ -113,22 +113,18 @@ public class JarMachine implements StateMachine, AutoCloseable {
         }
     }
 
-    /** See {@link Revertible#mark}. */
     public final void mark(long point) {
         contextLoader.run(() -> ((Revertible) machine).mark(point));
     }
 
-    /** See {@link Revertible#revertTo}. */
     public final void revertTo(long point) {
         contextLoader.run(() -> ((Revertible) machine).revertTo(point));
     }
 
-    /** See {@link Revertible#forgetBefore}. */
     public final void forgetBefore(long point) {
         contextLoader.run(() -> ((Revertible) machine).forgetBefore(point));
     }
 
-    /** See {@link Freezable#freeze}. */
     public final Freezable.View freeze() {
         Freezable.View view =
                 Objects.requireNonNull(contextLoader.call(((Freezable) machine)::freeze), "freeze() returned null");

@@ -38,7 +38,6 @@ public final class VariantJar implements StateMachineProvider {
      * Loads a variant.
      *
      * @param path a jar, whose manifest class path is honored, or a class directory
-     * @param application the application name
      * @param variant the variant name; empty for the jar's only variant of the application, or for the first if all come
      *     from a {@link io.dsfm.statemachine.VariantSource}
      * @throws IOException if the variant cannot be loaded

@@ -114,7 +114,6 @@ public final class InstalledBuilds {
         return shadows;
     }
 
-    /** The number of full instances. */
     public int instances() {
         return full.size();
     }

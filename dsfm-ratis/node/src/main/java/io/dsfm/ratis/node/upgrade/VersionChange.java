@@ -63,12 +63,6 @@ public final class VersionChange implements Runnable {
     private volatile boolean isSnapshotRequested;
     private volatile long snapshotRetryNanos = System.nanoTime();
 
-    /**
-     * Creates the component.
-     *
-     * @param stored the version of the node's data
-     * @param directory the node's data directory
-     */
     public VersionChange(
             Execution execution,
             Snapshots snapshots,
@@ -220,7 +214,6 @@ public final class VersionChange implements Runnable {
                 : "version " + version + " cannot load the state: " + cause;
     }
 
-    /** The progress of the dry run. */
     public CommandProgress trialProgress() {
         VersionTrial running = trial;
         CommandProgress.Builder progress = CommandProgress.newBuilder()

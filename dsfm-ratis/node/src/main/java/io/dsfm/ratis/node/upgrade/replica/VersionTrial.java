@@ -141,7 +141,6 @@ public final class VersionTrial {
         }
     }
 
-    /** Returns what the trial is doing. */
     public String phase() {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - steppedNanos);
         return seconds < STALL_SECONDS

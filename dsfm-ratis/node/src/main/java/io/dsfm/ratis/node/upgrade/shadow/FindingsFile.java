@@ -47,12 +47,7 @@ final class FindingsFile {
     private final String name;
     private final String fingerprint;
 
-    /**
-     * Fingerprints the shadow's build.
-     *
-     * @param directory the node's data directory
-     * @param provider locates the classes if the profile names no jar
-     */
+    /** Fingerprints the shadow's build. The provider locates its classes if the profile names no jar. */
     FindingsFile(Path directory, InstanceProfile profile, StateMachineProvider provider)
             throws IOException, NoSuchAlgorithmException {
         this.directory = directory;

@@ -82,7 +82,6 @@ final class MachineFactory {
         return processes == null ? 0 : processes.processId();
     }
 
-    /** Returns the host's CPU time in milliseconds. */
     long cpuMillis() {
         long pid = processId();
         return pid == 0

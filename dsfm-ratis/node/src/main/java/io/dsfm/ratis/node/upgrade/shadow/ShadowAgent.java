@@ -428,7 +428,6 @@ public final class ShadowAgent {
                 .build();
     }
 
-    /** Returns the shadow's full findings. */
     public VersionComparison differences() {
         VersionComparison found = findings.report();
         return found.toBuilder().setTrouble(problem(found)).build();

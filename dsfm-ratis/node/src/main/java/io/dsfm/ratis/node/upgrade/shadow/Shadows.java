@@ -28,12 +28,7 @@ public final class Shadows {
         this.configured = List.copyOf(agents);
     }
 
-    /**
-     * Starts the shadows. The log must be readable.
-     *
-     * @param shadows the builds to run as shadows
-     * @param installed the builds of the node's first instance, one per version, which serve as baselines
-     */
+    /** Starts the shadows, with the {@code installed} builds as baselines. The log must be readable. */
     public static Shadows start(
             NodeConfig config, List<Build> shadows, List<Build> installed, EntryFeed feed, SnapshotStore store) {
         List<ShadowAgent> agents = shadows.stream()
@@ -76,12 +71,7 @@ public final class Shadows {
         }
     }
 
-    /**
-     * Returns the status of each shadow.
-     *
-     * @param firstOrdinal the ordinal of the first shadow, which follows the node's instances
-     * @param reachedSequence the last input that the node has executed
-     */
+    /** {@code reachedSequence} is the last input that the node has executed. */
     public List<InstanceStatus> status(int firstOrdinal, long reachedSequence) {
         List<InstanceStatus> all = new ArrayList<>();
         agents().forEach(agent -> all.add(agent.describe(firstOrdinal + all.size(), reachedSequence)));

@@ -17,7 +17,6 @@ public final class Builds {
 
     private Builds() {}
 
-    /** Whether the build can execute the rules of a version. */
     public static boolean executes(StateMachineProvider build, int version) {
         return build.minSpecificationVersion() <= version && version <= build.specificationVersion();
     }

@@ -2,15 +2,7 @@ package io.dsfm.ratis.node.upgrade.version;
 
 import io.dsfm.statemachine.StateMachineProvider;
 
-/**
- * The two versions in a comparison.
- *
- * @param earlier the baseline, whose outputs are authoritative
- * @param earlierName the baseline's display name
- * @param earlierVersion the version that the baseline executes
- * @param later the version under test
- * @param laterName the display name of the version under test
- */
+/** The two builds in a comparison. The earlier one executes {@code earlierVersion}, and its outputs are authoritative. */
 public record ComparedVersions(
         StateMachineProvider earlier,
         String earlierName,

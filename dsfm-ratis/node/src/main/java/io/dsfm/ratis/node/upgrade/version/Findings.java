@@ -77,7 +77,6 @@ public final class Findings {
                         kinds.put(name(kind.getInputs(), kind.getDiffersIn(), kind.getIntended()), kind.toBuilder()));
     }
 
-    /** Records that the outputs are equal. */
     void onSame(Compared compared, Given given) {
         String type = type(compared);
         List<EventKind> same = new ArrayList<>();
@@ -166,7 +165,6 @@ public final class Findings {
         return inputs + ": " + differsIn + (isIntended ? ", intended" : "");
     }
 
-    /** Attaches a minimal counterexample to a kind of difference. */
     public synchronized void onCounterexample(String name, List<String> recording) {
         DifferenceKind.Builder kind = kinds.get(name);
         if (kind != null) {
@@ -215,12 +213,10 @@ public final class Findings {
         sums.setTrouble(what);
     }
 
-    /** Returns the number of inputs with an unintended difference. */
     public synchronized long unintended() {
         return sums.getUnintended();
     }
 
-    /** Returns everything found so far. */
     public synchronized VersionComparison report() {
         VersionComparison.Builder report =
                 sums.clone().addAllInputs(inputs.build()).addAllEvents(events.build());

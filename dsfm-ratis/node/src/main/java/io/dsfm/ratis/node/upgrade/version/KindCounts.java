@@ -42,7 +42,6 @@ final class KindCounts {
         return counts.values().stream().map(KindCount.Builder::build).toList();
     }
 
-    /** Continues from saved counts. */
     void resume(List<KindCount> before) {
         before.forEach(count -> counts.put(count.getKind(), count.toBuilder()));
     }

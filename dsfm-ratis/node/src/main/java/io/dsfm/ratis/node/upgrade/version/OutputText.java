@@ -55,7 +55,6 @@ public final class OutputText {
         return VersionOutput.newBuilder().setFailure(line(() -> failure)).build();
     }
 
-    /** Returns an encoded output as one line. */
     public static String output(byte[] output, TextFormat format) {
         return line(() -> output(OutputParts.read(output), format));
     }
@@ -74,12 +73,10 @@ public final class OutputText {
         return parts.isEmpty() ? List.of("nothing") : parts;
     }
 
-    /** Returns an input as one line. */
     public static String input(ByteBuffer input, TextFormat format) {
         return line(() -> format.formatInput(input.slice()));
     }
 
-    /** Returns the name of an input's type. */
     public static String inputType(ByteBuffer input, TextFormat format) {
         return line(() -> format.formatInputType(input.slice()));
     }

@@ -36,7 +36,6 @@ public final class ProviderVersions implements Versions {
         this(builds, StateMachineProvider::create);
     }
 
-    /** Creates the builds' state machines with {@code machines}. */
     public ProviderVersions(List<StateMachineProvider> builds, Function<StateMachineProvider, StateMachine> machines) {
         this.builds = List.copyOf(builds);
         this.machines = machines;

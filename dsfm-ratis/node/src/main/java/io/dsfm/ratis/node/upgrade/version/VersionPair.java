@@ -66,7 +66,6 @@ public final class VersionPair implements AutoCloseable {
      *
      * @param earlier a new machine of the baseline build; the pair closes it, and the later version's machines
      * @param later creates machines of the later version in their initial state
-     * @param outputBytesMax the maximum output size for one input
      * @param newKinds receives each new kind of difference, with a recording of the inputs that led to it
      * @param nanoClock times the backoff between attempts to restore the later version
      */
@@ -126,11 +125,7 @@ public final class VersionPair implements AutoCloseable {
         recent = new RecentInputs(replica.sequence() == 0);
     }
 
-    /**
-     * Executes one entry.
-     *
-     * @return the first checkpoint that the earlier version's outputs do not match, or null
-     */
+    /** Returns the first checkpoint that the earlier version's outputs do not match, or null. */
     public @Nullable CheckpointMismatch execute(InputBatch batch) {
         return execute(batch, Long.MAX_VALUE);
     }
@@ -141,7 +136,6 @@ public final class VersionPair implements AutoCloseable {
         return replica.execute(batch, throughSequence, this::onOutcome);
     }
 
-    /** Whether the later version is currently being compared. */
     public boolean isComparing() {
         return machine.second() != null;
     }
