@@ -339,6 +339,9 @@ final class CallersTest {
 
         assertThat(json(node, "Cancel", token("ann"))).startsWith("403");
         try (NodeClient admin = NodeClient.connect(node.self().clientAddress(), "test", Stub.TIMEOUT)) {
+            while (!admin.status().join().getWarningsList().toString().contains("unknown method")) {
+                Thread.sleep(20); // until the node has caught up
+            }
             assertThat(admin.status().join().getWarningsList().toString())
                     .contains("method=Book2", "did you mean 'Book'");
         }
