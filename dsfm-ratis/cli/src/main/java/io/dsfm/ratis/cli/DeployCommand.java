@@ -110,7 +110,8 @@ final class DeployCommand extends SwitchCommand {
                 .build();
         print("sending " + jar + " to " + nodes.stream().map(NodeAddress::node).collect(Collectors.joining(", "))
                 + ": sha256=" + whole.getSha256());
-        List<DeployReply> replies = ask(client -> send(jar, whole, client));
+        List<DeployReply> replies =
+                ask(client -> send(jar, whole, group.progress().follow(client)));
         DeployReply staged = replies.get(0);
         if (replies.stream().allMatch(reply -> reply.getActiveVersion() == reply.getVersion())) {
             print("the group already runs this jar as version " + staged.getVersion());
@@ -210,8 +211,7 @@ final class DeployCommand extends SwitchCommand {
 
     /** Asks all nodes, and skips those that are down. Any refusal ends the command. */
     private <T> List<T> ask(NodeRequests.Request<T> request) throws Exception {
-        List<NodeAnswer<T>> answers = NodeRequests.ask(
-                nodes, group, client -> request.send(group.progress().follow(client)));
+        List<NodeAnswer<T>> answers = NodeRequests.ask(nodes, group, request);
         NodeRequests.requirePermitted(answers);
         for (NodeAnswer<T> answer : answers) {
             if (answer.exitCode() == ExitCode.FAILED) {

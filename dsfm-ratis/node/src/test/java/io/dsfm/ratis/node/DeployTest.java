@@ -313,7 +313,18 @@ final class DeployTest extends VersionedGroup {
             parts.deployment
                     .onRequest(withShadow.setAction(DeployAction.DEPLOY_STAGE).build(), "test")
                     .get();
-            eventually("the shadow starts", () -> parts.shadows.deployed() != null);
+            eventually("the shadow compares", () -> {
+                client.submit(input("one")).join();
+                return parts.shadows.agents().stream()
+                        .anyMatch(agent -> agent.status().getCompared() > 0);
+            });
+
+            parts.deployment
+                    .onRequest(withShadow.setAction(DeployAction.DEPLOY_ABANDON).build(), "test")
+                    .get();
+            assertThat(parts.shadows.agents()).isEmpty();
+            assertThat(FileTree.list(group.config("n1").dataDirectory(), "candidate-*"))
+                    .isEmpty();
         }
     }
 

@@ -273,7 +273,8 @@ public final class Deployment {
         }
     }
 
-    private void startShadow(JarStore.Jar jar, DeployedJars jars, int version) throws InterruptedException {
+    private void startShadow(JarStore.Jar jar, DeployedJars jars, int version)
+            throws IOException, InterruptedException {
         long snapshotIndex = Math.max(0, keeper.snapshots.latestIndex());
         if (jars.lastIndex() > snapshotIndex
                 || !Set.of(version).containsAll(keeper.archive.spans().after(snapshotIndex))

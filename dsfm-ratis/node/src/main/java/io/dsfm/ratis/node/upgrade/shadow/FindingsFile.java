@@ -125,6 +125,10 @@ final class FindingsFile {
         return VersionComparison.getDefaultInstance();
     }
 
+    void delete() throws IOException {
+        Files.deleteIfExists(directory.resolve(name));
+    }
+
     /** Replaces the file atomically and durably. */
     void write(VersionComparison found) throws IOException {
         ByteArrayOutputStream content = new ByteArrayOutputStream();

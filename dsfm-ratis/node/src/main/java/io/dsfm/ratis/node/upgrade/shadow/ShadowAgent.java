@@ -94,7 +94,7 @@ public final class ShadowAgent {
 
     private long switchedAfterSnapshot = Long.MIN_VALUE;
 
-    private @Nullable FindingsFile file;
+    private volatile @Nullable FindingsFile file;
     private long savedNanos = System.nanoTime();
     private VersionComparison saved = VersionComparison.getDefaultInstance();
 
@@ -142,6 +142,14 @@ public final class ShadowAgent {
         factories().forEach(MachineFactory::close);
         LockSupport.unpark(thread);
         thread.join(STOP_MILLIS);
+    }
+
+    /** Stops the shadow for good, and deletes its findings, which quote users' inputs. */
+    void discard() throws IOException, InterruptedException {
+        stop();
+        if (file != null) {
+            file.delete();
+        }
     }
 
     private List<MachineFactory> factories() {

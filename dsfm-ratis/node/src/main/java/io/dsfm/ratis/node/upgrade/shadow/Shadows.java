@@ -6,6 +6,7 @@ import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.InstanceStatus;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -47,12 +48,12 @@ public final class Shadows {
         return deployed;
     }
 
-    /** Stops the deployed shadow, and starts the next one unless it is null. */
-    public void deploy(@Nullable ShadowAgent next) throws InterruptedException {
+    /** Discards the deployed shadow, and starts the next one unless it is null. */
+    public void deploy(@Nullable ShadowAgent next) throws IOException, InterruptedException {
         ShadowAgent last = deployed;
         deployed = next;
         if (last != null) {
-            last.stop();
+            last.discard();
         }
         if (next != null) {
             next.start();
