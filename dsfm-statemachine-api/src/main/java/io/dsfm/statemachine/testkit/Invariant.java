@@ -2,13 +2,11 @@ package io.dsfm.statemachine.testkit;
 
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.testkit.TestKitFailure.Check;
-import java.util.List;
 import java.util.function.Predicate;
 
 /** A property that every state must have. */
 record Invariant(String name, Predicate<StateMachine> holds) {
 
-    /** Throws {@link Mismatch} unless the machine's state has the property. */
     void check(String label, StateMachine machine) {
         String violated = "the invariant '" + name + "' is violated";
         boolean isKept;
@@ -18,7 +16,7 @@ record Invariant(String name, Predicate<StateMachine> holds) {
             throw new Mismatch(Check.INVARIANT, label, violated + ": " + e, e);
         }
         if (!isKept) {
-            throw new Mismatch(Check.INVARIANT, label, violated, List.of());
+            throw new Mismatch(Check.INVARIANT, label, violated);
         }
     }
 }

@@ -6,7 +6,6 @@ import io.dsfm.statemachine.TextFormat;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.ObjIntConsumer;
 
 /**
@@ -34,7 +33,6 @@ final class OutputBuffer implements Outputs {
     /** The cause with which this output was marked as failed, or null. */
     private Throwable failure;
 
-    /** Accepts at most {@code bytesMax} bytes for each input. */
     OutputBuffer(int bytesMax) {
         this.bytesMax = bytesMax;
     }
@@ -118,12 +116,13 @@ final class OutputBuffer implements Outputs {
         failure = Objects.requireNonNull(cause, "cause");
     }
 
-    /** The cause with which this output was marked as failed. */
-    Optional<Throwable> failure() {
-        return Optional.ofNullable(failure);
+    /** Treats a fallback output like the exception that it stands for. */
+    void throwIfFailed() throws Throwable {
+        if (failure != null) {
+            throw failure;
+        }
     }
 
-    /** Applies the timer operations to {@code table}. */
     void applyTimersTo(TimerTable table) {
         for (int i = 0; i < timers.position(); i += 17) {
             if (timers.get(i) == SCHEDULE) {
@@ -151,7 +150,6 @@ final class OutputBuffer implements Outputs {
         return Arrays.equals(timers.array(), 0, timers.position(), other.timers.array(), 0, other.timers.position());
     }
 
-    /** Passes each event's bytes and type to {@code consumer}. */
     void forEachEvent(ObjIntConsumer<ByteBuffer> consumer) {
         for (int i = 0; i < events.position(); i += 8 + events.getInt(i + 4)) {
             consumer.accept(
@@ -169,12 +167,6 @@ final class OutputBuffer implements Outputs {
         return Digest64.append(digest, timers.array(), 0, timers.position());
     }
 
-    @Override
-    public String toString() {
-        return format(TextFormat.HEXADECIMAL);
-    }
-
-    /** Describes the output, with the reply and the events in this format. */
     String format(TextFormat format) {
         StringBuilder text = new StringBuilder(
                 replyLength == NO_REPLY

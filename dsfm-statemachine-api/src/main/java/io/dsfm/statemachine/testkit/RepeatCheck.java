@@ -19,12 +19,10 @@ record RepeatCheck(Check check, Variant variant, Variant repeated, int place, St
     /** Retries for reproducing a difference, since two executions can match by chance. */
     private static final int MAX_RETRIES = 64;
 
-    /** Compares several executions in this JVM. */
     static RepeatCheck here(Check check, Variant variant, String what) {
         return new RepeatCheck(check, variant, variant, 0, what, Optional.empty());
     }
 
-    /** Compares with an execution in which inputs are marked as replayed. */
     static RepeatCheck replayed(Variant variant, Variant.Replays replays) {
         String what =
                 "produces different bytes when inputs are replayed; use InputContext.isReplay only for logging and metrics";
@@ -37,11 +35,6 @@ record RepeatCheck(Check check, Variant variant, Variant repeated, int place, St
      */
     static RepeatCheck there(Check check, Variant variant, int place, String what, ChildJvm process) {
         return new RepeatCheck(check, variant, variant, place, what, Optional.of(process));
-    }
-
-    /** This comparison, reported under another check. */
-    RepeatCheck as(Check newCheck, String newWhat) {
-        return new RepeatCheck(newCheck, variant, repeated, place, newWhat, process);
     }
 
     /** The index of the first step that differs between executions, or {@link Shrinker#NO_FAILURE}. */
@@ -71,8 +64,9 @@ record RepeatCheck(Check check, Variant variant, Variant repeated, int place, St
         for (int times = 1; times < MAX_RETRIES && there.last().equals(here.last()); times++) {
             there = again(steps);
         }
-        List<String> details = List.of("once:  " + here.last(), "again: " + there.last());
-        Mismatch mismatch = new Mismatch(check, variant.name(), "'" + variant.name() + "' " + what, details);
+        String text = "'" + variant.name() + "' " + what;
+        Mismatch mismatch =
+                new Mismatch(check, variant.name(), text, "once:  " + here.last(), "again: " + there.last());
         return new Trial.Found(mismatch, steps.size() - 1, position);
     }
 

@@ -23,26 +23,14 @@ sealed interface Step {
         static final When NEXT = new When(1, false, 1_000);
     }
 
-    /**
-     * A client's input.
-     *
-     * @param kind the mutation that the kit applied
-     */
-    record Input(When when, long clientId, byte[] bytes, Mutation kind, String caller) implements Logged {
-        public Input(When when, long clientId, byte[] bytes, Mutation kind) {
-            this(when, clientId, bytes, kind, "");
-        }
-    }
+    /** A client's input. */
+    record Input(When when, long clientId, byte[] bytes, Mutation kind, String caller) implements Logged {}
 
     /** Fires up to {@code limit} timers that are due. */
     record Timers(When when, int limit) implements Logged {}
 
     /** A query, sent to every instance. */
-    record Query(byte[] bytes, String caller) implements Step {
-        public Query(byte[] bytes) {
-            this(bytes, "");
-        }
-    }
+    record Query(byte[] bytes, String caller) implements Step {}
 
     /**
      * Takes a snapshot of every variant, and restores it into every variant.
@@ -57,7 +45,6 @@ sealed interface Step {
         String variant();
     }
 
-    /** Marks a rollback point. */
     record Mark(String variant) implements Undo {}
 
     /** Executes an entry speculatively, to be rolled back later. */

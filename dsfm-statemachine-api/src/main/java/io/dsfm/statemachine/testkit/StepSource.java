@@ -11,15 +11,14 @@ import java.util.function.Supplier;
  */
 final class StepSource {
 
-    /** The parameters of a run. */
     record Plan(
             List<String> variants,
             Supplier<? extends InputSource> inputs,
             Supplier<? extends InputSource> queries,
             long seed,
             long count) {
-        Plan withCount(long newCount) {
-            return new Plan(variants, inputs, queries, seed, newCount);
+        Plan atMost(long most) {
+            return new Plan(variants, inputs, queries, seed, Math.min(count, most));
         }
     }
 

@@ -8,7 +8,6 @@ import java.util.TreeSet;
 /** The scheduled timers, indexed by id and by firing order, as in a node. */
 final class TimerTable {
 
-    /** The next deadline when no timer is scheduled. */
     static final long NO_DEADLINE = Long.MAX_VALUE;
 
     record Timer(long deadlineNanos, long timerId) {}
@@ -19,15 +18,9 @@ final class TimerTable {
 
     TimerTable copy() {
         TimerTable copy = new TimerTable();
-        copy.set(this);
+        copy.byId.putAll(byId);
+        copy.byDeadline.addAll(byDeadline);
         return copy;
-    }
-
-    void set(TimerTable other) {
-        byId.clear();
-        byDeadline.clear();
-        byId.putAll(other.byId);
-        byDeadline.addAll(other.byDeadline);
     }
 
     void schedule(long timerId, long deadlineNanos) {

@@ -12,9 +12,8 @@ import java.util.List;
  */
 record Trace(long[] digests, String failure, String last) {
 
-    /** Executes steps on new instances of a variant. */
     static Trace of(Variant variant, List<Step> steps) {
-        return of(variant, steps, StepListener.NONE);
+        return of(variant, steps, new StepListener() {});
     }
 
     /** Executes steps on new instances of a variant, notifying {@code listener} of each step. */
@@ -47,9 +46,7 @@ record Trace(long[] digests, String failure, String last) {
         return at < 0 ? Shrinker.NO_FAILURE : at;
     }
 
-    /** Notified before and after each step. */
     interface StepListener {
-        StepListener NONE = new StepListener() {};
 
         default void before(int step) {}
 

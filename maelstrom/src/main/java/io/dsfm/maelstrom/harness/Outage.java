@@ -20,15 +20,17 @@ public record Outage(Duration length, String after) {
     /** Events that accompany other faults. */
     private static final Set<String> NOT_FAULTS = Set.of("snapshot", Nemesis.NO_QUORUM, Nemesis.QUORUM);
 
-    /** No outage. */
     public static final Outage NONE = new Outage(Duration.ZERO, "");
+
+    double seconds() {
+        return length.toMillis() / 1000.0;
+    }
 
     /** Whether the group should have recovered sooner. */
     boolean isTooLong() {
         return length.compareTo(MAX_ACCEPTED) > 0;
     }
 
-    /** The longest outage in the history. */
     static Outage longest(List<HistoryEvent> history) {
         Outage longest = NONE;
         String lastFault = "";

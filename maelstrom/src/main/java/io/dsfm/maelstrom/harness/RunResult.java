@@ -3,19 +3,17 @@ package io.dsfm.maelstrom.harness;
 import io.dsfm.maelstrom.harness.fault.FaultKind;
 import io.dsfm.maelstrom.harness.net.NetworkCounts;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 
 /**
  * The result of one test.
  *
- * @param explanation a human-readable line
  * @param directory holds the options, history and logs
  * @param okCounts successful operations per function
  * @param operations the number of invoked operations
- * @param faults injected faults per kind
  * @param killed the number of processes killed
  * @param outage the longest outage with a quorum available
- * @param messages the network's counters
  * @param isTruncatedTail whether log truncation after results were released could explain every anomaly
  */
 public record RunResult(
@@ -37,36 +35,33 @@ public record RunResult(
      */
     private static final String STATELESS = "echo";
 
-    /** The possible outcomes of a run. */
     public enum Outcome {
         /** The history is valid, and enough operations succeeded. */
-        VALID("valid"),
+        VALID,
         /** The history is invalid. */
-        REFUTED("REFUTED"),
+        REFUTED,
         /** The checker reached its limits without a verdict. */
-        UNKNOWN("UNKNOWN"),
+        UNKNOWN,
         /** The history is valid, but too few operations succeeded for that to mean anything. */
-        VACUOUS("VACUOUS"),
+        VACUOUS,
         /** A node violated the protocol, exited, failed to start, or did not recover from the faults. */
-        BROKEN("BROKEN"),
+        BROKEN,
         /** Enough operations succeeded, but the history was not checked. */
-        UNCHECKED("unchecked");
+        UNCHECKED;
 
-        private final String label;
-
-        Outcome(String label) {
-            this.label = label;
-        }
-
-        /** The name used in reports. */
+        /** The name used in reports, where failures stand out in capitals. */
         public String label() {
-            return label;
+            return this == VALID || this == UNCHECKED ? name().toLowerCase(Locale.ROOT) : name();
         }
     }
 
     /** Whether the run passed, given the guarantees of its release level. */
     public boolean isExpected() {
         return outcome == Outcome.VALID || outcome == Outcome.UNCHECKED || isRefutedAsDocumented();
+    }
+
+    boolean isExpectedAndAvailable() {
+        return isExpected() && !outage.isTooLong();
     }
 
     /** Whether the run found only the anomalies that {@code local} permits after a leader change. */
@@ -79,7 +74,6 @@ public record RunResult(
                         || options.faults().stream().anyMatch(fault -> fault != FaultKind.CLOCK));
     }
 
-    /** The outcome as shown in reports. */
     public String verdict() {
         return isRefutedAsDocumented() ? "refuted, as documented" : outcome.label();
     }

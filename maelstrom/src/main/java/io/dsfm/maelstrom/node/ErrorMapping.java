@@ -17,17 +17,11 @@ final class ErrorMapping {
 
     private ErrorMapping() {}
 
-    /** The error for a failed update. */
     static ErrorCode ofUpdate(Throwable failure) {
         Throwable cause = cause(failure);
         return cause instanceof RefusedException || cause instanceof NotExecutedException
                 ? ErrorCode.TEMPORARILY_UNAVAILABLE
                 : ErrorCode.CRASH;
-    }
-
-    /** The error for a failed read, which is always definite because reads have no effect. */
-    static ErrorCode ofRead() {
-        return ErrorCode.TEMPORARILY_UNAVAILABLE;
     }
 
     /** The error for an input that the store rejected. The input is in the log but changed nothing. */

@@ -69,14 +69,9 @@ record NodeOptions(
     private static final Duration SHORT_DEADLINE = Duration.ofMillis(750);
     private static final Duration DEADLINE = Duration.ofMillis(3_500);
 
-    /**
-     * Reads the settings from environment variables.
-     *
-     * @throws IllegalArgumentException if a value is invalid
-     */
     static NodeOptions of(Map<String, String> environment) {
         Reader reader = new Reader(environment);
-        Layer layer = reader.layer("DSFM_LAYER");
+        Layer layer = reader.choice("DSFM_LAYER", "spi", "service").equals("spi") ? Layer.SPI : Layer.SERVICE;
         String workload = reader.text("DSFM_WORKLOAD", layer == Layer.SERVICE ? Layer.SERVICE_WORKLOAD : "");
         WorkloadRouter.require(workload);
         if (layer == Layer.SERVICE && !workload.equals(Layer.SERVICE_WORKLOAD)) {
@@ -115,7 +110,6 @@ record NodeOptions(
                 reader.flag("DSFM_JOIN"));
     }
 
-    /** The providers of the layer's variants. */
     List<StateMachineProvider> providers() {
         return layer.providers().stream()
                 .<StateMachineProvider>map(
@@ -151,10 +145,6 @@ record NodeOptions(
                         "invalid value: " + name + "=" + text + ", accepted: " + String.join(", ", accepted));
             }
             return text;
-        }
-
-        Layer layer(String name) {
-            return choice(name, "spi", "service").equals("spi") ? Layer.SPI : Layer.SERVICE;
         }
 
         boolean flag(String name) {

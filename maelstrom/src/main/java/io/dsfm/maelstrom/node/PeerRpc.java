@@ -16,7 +16,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Node-to-node RPC over Maelstrom messages. There are three types: {@code dsfm_ask} (request), {@code dsfm_tell}
@@ -46,14 +45,16 @@ final class PeerRpc implements AutoCloseable {
         /** Handles a request. If the future fails, its error message is sent as the response. */
         CompletableFuture<byte[]> onAsk(String from, String method, byte[] data);
 
-        /** Handles a one-way message. */
         void onTell(String from, String method, byte[] data);
     }
 
-    /** The last sequence number and the pending requests for one peer. */
     private static final class Outbound {
         private long last;
         private final Map<Long, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
+
+        void fail(String why) {
+            List.copyOf(pending.values()).forEach(answer -> answer.completeExceptionally(new PeerException(why)));
+        }
     }
 
     /**
@@ -69,7 +70,7 @@ final class PeerRpc implements AutoCloseable {
         timer.setRemoveOnCancelPolicy(true);
         for (String other : others) {
             outbound.put(other, new Outbound());
-            inbound.put(other, new PeerInbox(other, holdTime.toNanos(), receiver, this::answer, timer));
+            inbound.put(other, new PeerInbox(other, holdTime.toNanos(), receiver, body -> respond(other, body)));
         }
     }
 
@@ -93,38 +94,25 @@ final class PeerRpc implements AutoCloseable {
             peer.pending.put(number, answer);
             out.accept(new Message(self, node, body.put("n", number)));
         }
-        scheduleTimeout(peer, number, answer, timeout, "request timed out: node=" + node + ", what=" + method);
+        answer.whenComplete((bytes, failure) -> peer.pending.remove(number));
+        String late = "request timed out: node=" + node + ", what=" + method + ", timeoutMillis=" + timeout.toMillis();
+        Runnable expire = () -> answer.completeExceptionally(new PeerException(late));
+        try {
+            var overdue = timer.schedule(expire, timeout.toNanos(), TimeUnit.NANOSECONDS);
+            answer.whenComplete((bytes, failure) -> overdue.cancel(false));
+        } catch (RejectedExecutionException e) {
+            answer.completeExceptionally(new PeerException("this node is closed"));
+        }
         return answer;
     }
 
-    private void scheduleTimeout(
-            Outbound peer, long number, CompletableFuture<byte[]> answer, Duration timeout, String timeoutMessage) {
-        try {
-            var overdue = timer.schedule(
-                    () -> answer.completeExceptionally(
-                            new PeerException(timeoutMessage + ", timeoutMillis=" + timeout.toMillis())),
-                    timeout.toNanos(),
-                    TimeUnit.NANOSECONDS);
-            answer.whenComplete((bytes, failure) -> {
-                peer.pending.remove(number);
-                overdue.cancel(false);
-            });
-        } catch (RejectedExecutionException e) {
-            peer.pending.remove(number);
-            answer.completeExceptionally(new PeerException("this node is closed"));
-        }
-    }
-
-    /** Fails the pending requests to a node. */
     void failPending(String node) {
         Outbound peer = outbound.get(node);
         if (peer != null) {
-            PeerException closed = new PeerException("the link is closed: node=" + node);
-            List.copyOf(peer.pending.values()).forEach(answer -> answer.completeExceptionally(closed));
+            peer.fail("the link is closed: node=" + node);
         }
     }
 
-    /** Sends a one-way message. */
     void tell(String node, String method, byte[] data) {
         Outbound peer = outbound.get(node);
         if (peer == null || isClosed) {
@@ -140,20 +128,12 @@ final class PeerRpc implements AutoCloseable {
         return Message.newBody(type).put("run", run).put("what", method).put("data", data);
     }
 
-    private void answer(String node, long requestRun, long number, byte[] data, @Nullable Throwable failure) {
-        if (isClosed) {
-            return;
+    private void respond(String node, ObjectNode body) {
+        if (!isClosed) {
+            out.accept(new Message(self, node, body));
         }
-        ObjectNode body = Message.newBody(ANSWER).put("run", requestRun).put("n", number);
-        if (failure == null) {
-            body.put("data", data);
-        } else {
-            body.put("failure", String.valueOf(failure.getMessage()));
-        }
-        out.accept(new Message(self, node, body));
     }
 
-    /** Whether a message has one of this class's three types. */
     static boolean handles(Message message) {
         String type = message.type();
         return type.equals(ASK) || type.equals(TELL) || type.equals(ANSWER);
@@ -200,9 +180,6 @@ final class PeerRpc implements AutoCloseable {
         isClosed = true;
         timer.shutdownNow();
         inbound.values().forEach(PeerInbox::close);
-        PeerException closed = new PeerException("this node is closed");
-        outbound.values()
-                .forEach(peer ->
-                        List.copyOf(peer.pending.values()).forEach(answer -> answer.completeExceptionally(closed)));
+        outbound.values().forEach(peer -> peer.fail("this node is closed"));
     }
 }

@@ -22,10 +22,7 @@ import java.util.stream.Stream;
  * The report files of one run: {@code history.edn}, {@code latency.svg}, {@code availability.svg}, {@code timeline.html}, and
  * {@code report.html}, which summarizes the run and links to the other files.
  *
- * @param title a one-line description of the run
- * @param isExpected whether the verdict is the expected one
  * @param faults the number of injected faults, by kind
- * @param findings the anomalies that the checker found
  * @param clients the number of concurrent clients
  */
 public record RunReport(
@@ -38,7 +35,6 @@ public record RunReport(
         int clients,
         List<HistoryEvent> history) {
 
-    /** Writes the files into the run's directory. */
     public void write(Path directory) throws IOException {
         Plot latency = Plots.latency(history);
         Plot availability = Plots.availability(history);
@@ -84,18 +80,15 @@ public record RunReport(
         }
     }
 
-    /**
-     * Writes a page that links to the reports of several runs.
-     *
-     * @param runs each run's title and verdict, by the path of its directory relative to the page
-     * @param unexpected the paths of the runs whose verdict was not the expected one
-     */
-    public static void writeIndex(Path file, Map<String, List<String>> runs, List<String> unexpected)
-            throws IOException {
+    /** A run in the index. The path of its directory is relative to the page. */
+    public record Entry(String path, String title, String verdict, boolean isExpected) {}
+
+    public static void writeIndex(Path file, List<Entry> runs) throws IOException {
         Table table = new Table("run", "verdict");
-        runs.forEach((path, run) -> table.row(
-                Text.link(run.get(0), path + "/report.html"), Text.verdict(!unexpected.contains(path), run.get(1))));
-        String title = Numbers.count(runs.size(), "run") + ", " + unexpected.size() + " not as expected";
+        runs.forEach(run -> table.row(
+                Text.link(run.title(), run.path() + "/report.html"), Text.verdict(run.isExpected(), run.verdict())));
+        long unexpected = runs.stream().filter(run -> !run.isExpected()).count();
+        String title = Numbers.count(runs.size(), "run") + ", " + unexpected + " not as expected";
         Files.writeString(file, new Report(title, "").section("", "", table).html());
     }
 }

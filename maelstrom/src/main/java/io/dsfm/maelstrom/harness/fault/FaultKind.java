@@ -77,16 +77,7 @@ public enum FaultKind {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** All command line names, separated by commas. */
-    public static String labels() {
-        return Arrays.stream(values()).map(FaultKind::label).collect(Collectors.joining(", "));
-    }
-
-    /**
-     * Parses a list such as {@code kill,partition}, or {@code none}.
-     *
-     * @throws IllegalArgumentException if a name is unknown
-     */
+    /** Parses a list such as {@code kill,partition}, or {@code none}. */
     public static List<FaultKind> parseAll(String text) {
         if (text.isEmpty() || text.equals("none")) {
             return List.of();
@@ -100,6 +91,7 @@ public enum FaultKind {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("unknown fault: name=" + name + ", accepted: none, " + labels());
+        String labels = Arrays.stream(values()).map(FaultKind::label).collect(Collectors.joining(", "));
+        throw new IllegalArgumentException("unknown fault: name=" + name + ", accepted: none, " + labels);
     }
 }

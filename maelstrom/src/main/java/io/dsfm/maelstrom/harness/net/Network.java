@@ -122,24 +122,22 @@ public final class Network implements AutoCloseable {
     private boolean isPartitionActive() {
         return flapNanos == 0 || (System.nanoTime() - partitionedNanos) / flapNanos % 2 == 0;
     }
-    /** Replaces the current set of slow links. */
+
     public synchronized void slow(SlowLinks next) {
         slowLinks = next;
     }
 
     /** Sends a line that a node wrote, or fails the run if it is malformed. */
     public void sendLine(String node, String line) {
-        Message message;
         try {
-            message = Message.parse(line);
+            Message message = Message.parse(line);
+            if (message.source().equals(node)) {
+                send(message);
+            } else {
+                fail(node + ": malformed message: problem=src is not the sender, line=" + line);
+            }
         } catch (MalformedMessageException e) {
             fail(node + ": " + e.getMessage());
-            return;
-        }
-        if (!message.source().equals(node)) {
-            fail(node + ": malformed message: problem=src is not the sender, line=" + line);
-        } else {
-            send(message);
         }
     }
 
@@ -207,27 +205,23 @@ public final class Network implements AutoCloseable {
         String destination = message.destination();
         boolean isFromClient = !nodes.contains(message.source());
         Consumer<Message> endpoint = endpoints.get(destination);
-        if (isFromClient
-                && !serving.contains(destination)
-                && !message.body().path("type").asText().equals("init")) {
-            endpoint = null;
-        }
-        if (endpoint == null) {
-            undeliverable++;
-            if (isFromClient) {
-                refuse(message);
-            }
-        } else {
+        if (endpoint != null
+                && (!isFromClient
+                        || serving.contains(destination)
+                        || message.type().equals("init"))) {
             delivered++;
+            return endpoint;
         }
-        return endpoint;
+        undeliverable++;
+        if (isFromClient) {
+            refuse(message);
+        }
+        return null;
     }
 
     /** Answers a client on behalf of a node that is down. */
     private void refuse(Message request) {
-        ObjectNode body = Message.newBody("error")
-                .put("code", ErrorCode.NODE_NOT_FOUND.code())
-                .put("text", "node is down");
+        ObjectNode body = Message.error(ErrorCode.NODE_NOT_FOUND, "node is down");
         body.set("in_reply_to", request.body().path("msg_id"));
         String node = request.destination();
         String client = request.source();
@@ -248,7 +242,7 @@ public final class Network implements AutoCloseable {
     public synchronized @Nullable String firstLate() {
         return firstLate;
     }
-    /** The message counters so far. */
+
     public synchronized NetworkCounts counts() {
         return new NetworkCounts(delivered, lost, repeated, cut, undeliverable, overflowed, late);
     }

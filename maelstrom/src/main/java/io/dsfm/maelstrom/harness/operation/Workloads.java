@@ -21,20 +21,15 @@ public final class Workloads {
 
     private Workloads() {}
 
-    /**
-     * Creates a workload whose operations are determined by {@code seed}.
-     *
-     * @throws IllegalArgumentException if the name is unknown
-     */
     public static Workload create(String name, long seed, int nodes, int concurrency) {
         Random random = new Random(seed);
         return switch (name) {
             case "echo" -> new EchoWorkload(random);
             case "unique-ids" -> new UniqueIdsWorkload();
-            case "broadcast" -> SetWorkload.broadcast(random);
-            case "g-set" -> SetWorkload.growOnlySet(random);
-            case "g-counter" -> new CounterWorkload(0, random);
-            case "pn-counter" -> new CounterWorkload(-5, random);
+            case "broadcast" -> AddReadWorkload.set("broadcast", "message", "messages", random);
+            case "g-set" -> AddReadWorkload.set("add", "element", "value", random);
+            case "g-counter" -> AddReadWorkload.counter(0, random);
+            case "pn-counter" -> AddReadWorkload.counter(-5, random);
             case "lin-kv" -> new RegisterWorkload(random, nodes, concurrency);
             case "txn-list-append" -> new TransactionWorkload("append", random);
             case "txn-rw-register" -> new TransactionWorkload("w", random);

@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.jar.Fingerprint;
 import io.dsfm.ratis.jar.VariantJar;
@@ -17,7 +18,6 @@ import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -100,6 +100,11 @@ public final class JarStore {
         return all.stream().filter(each -> each.is(version, jar)).findFirst();
     }
 
+    boolean hasDeployed(int version) {
+        return all.stream()
+                .anyMatch(jar -> jar.version() == version && jar.file().isDeployed());
+    }
+
     Optional<Jar> find(String sha256) {
         return all.stream()
                 .filter(each -> each.file().isDeployed() && each.file().sha256().equals(sha256))
@@ -117,10 +122,10 @@ public final class JarStore {
     long append(DeployRequest chunk) throws IOException {
         Path file = partial(chunk.getSha256());
         long size = chunk.getSizeBytes();
+        if (size > JAR_BYTES_MAX || chunk.getOffset() + chunk.getData().size() > size) {
+            throw new IOException("the jar is too large: sizeBytes=" + size + ", accepted: up to " + JAR_BYTES_MAX);
+        }
         try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
-            if (size > JAR_BYTES_MAX || chunk.getOffset() + chunk.getData().size() > size) {
-                throw new IOException("the jar is too large: sizeBytes=" + size + ", accepted: up to " + JAR_BYTES_MAX);
-            }
             requireRoom(size - out.length());
             if (chunk.getOffset() == out.length()) {
                 out.seek(out.length());
@@ -129,15 +134,15 @@ public final class JarStore {
             return out.length();
         } catch (IOException e) {
             Files.deleteIfExists(file);
-            throw e;
+            throw new IOException(DiskFault.explain("cannot store the jar in " + folder, e), e);
         }
     }
 
     private void requireRoom(long bytes) throws IOException {
         long free = folder.toFile().getUsableSpace();
         if (free < bytes + RESERVE_BYTES) {
-            throw new IOException("the disk is too full for the jar: directory=" + folder + ", freeBytes=" + free
-                    + ", neededBytes=" + (bytes + RESERVE_BYTES));
+            throw new IOException(
+                    "the disk is too full: freeBytes=" + free + ", neededBytes=" + (bytes + RESERVE_BYTES));
         }
     }
 
@@ -243,11 +248,9 @@ public final class JarStore {
     }
 
     void removeStalePartials() throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(Directories.create(folder), "*" + PARTIAL)) {
-            for (Path file : files) {
-                if (System.currentTimeMillis() - file.toFile().lastModified() > PARTIAL_MILLIS) {
-                    Files.delete(file);
-                }
+        for (Path file : FileTree.list(Directories.create(folder), "*" + PARTIAL)) {
+            if (System.currentTimeMillis() - file.toFile().lastModified() > PARTIAL_MILLIS) {
+                Files.delete(file);
             }
         }
     }

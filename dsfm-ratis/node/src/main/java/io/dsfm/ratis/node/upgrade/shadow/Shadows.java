@@ -4,7 +4,6 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
-import io.dsfm.ratis.proto.CandidateStatus;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.InstanceStatus;
 import java.io.IOException;
@@ -24,11 +23,6 @@ public final class Shadows {
     /** No shadows, or none started yet. */
     public static final Shadows NONE = new Shadows(List.of());
 
-    private static final String COMPARED = "compared";
-    private static final String IN_TROUBLE = "in trouble";
-    /** The group has switched to the shadow's version, which the regular instances now run. */
-    private static final String IN_USE = "in use";
-
     private final List<ShadowAgent> configured;
     private volatile @Nullable ShadowAgent deployed;
 
@@ -36,12 +30,7 @@ public final class Shadows {
         this.configured = List.copyOf(agents);
     }
 
-    /**
-     * Starts the shadows. The log must be readable.
-     *
-     * @param shadows the builds to run as shadows
-     * @param installed the builds of the node's first instance, one per version, which serve as baselines
-     */
+    /** Starts the shadows, with the {@code installed} builds as baselines. The log must be readable. */
     public static Shadows start(
             NodeConfig config, List<Build> shadows, List<Build> installed, EntryFeed feed, SnapshotStore store) {
         try {
@@ -67,12 +56,12 @@ public final class Shadows {
         return deployed;
     }
 
-    /** Stops the deployed shadow, and starts the next one unless it is null. */
-    public void deploy(@Nullable ShadowAgent next) throws InterruptedException {
+    /** Discards the deployed shadow, and starts the next one unless it is null. */
+    public void deploy(@Nullable ShadowAgent next) throws IOException, InterruptedException {
         ShadowAgent last = deployed;
         deployed = next;
         if (last != null) {
-            last.stop();
+            last.discard();
         }
         if (next != null) {
             next.start();
@@ -91,29 +80,10 @@ public final class Shadows {
         }
     }
 
-    /**
-     * Returns the status of each shadow.
-     *
-     * @param firstOrdinal the ordinal of the first shadow, which follows the node's instances
-     * @param reachedSequence the last input that the node has executed
-     */
+    /** {@code reachedSequence} is the last input that the node has executed. */
     public List<InstanceStatus> status(int firstOrdinal, long reachedSequence) {
         List<InstanceStatus> all = new ArrayList<>();
-        for (ShadowAgent agent : agents()) {
-            CandidateStatus status = agent.status();
-            all.add(InstanceStatus.newBuilder()
-                    .setOrdinal(firstOrdinal + all.size())
-                    .setVariant(agent.profile().variant())
-                    .setName(agent.profile().label())
-                    .setSpecificationVersion(agent.provider().specificationVersion())
-                    .setProcessId(agent.processId())
-                    .setState(agent.isInUse() ? IN_USE : status.getTrouble().isEmpty() ? COMPARED : IN_TROUBLE)
-                    .setAppliedIndex(agent.index())
-                    .setSequence(agent.sequence())
-                    .setBehindInputs(Math.max(0, reachedSequence - agent.sequence()))
-                    .setCandidate(status)
-                    .build());
-        }
+        agents().forEach(agent -> all.add(agent.describe(firstOrdinal + all.size(), reachedSequence)));
         return all;
     }
 

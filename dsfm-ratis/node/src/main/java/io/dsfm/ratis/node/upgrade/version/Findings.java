@@ -65,15 +65,11 @@ public final class Findings {
                 .setLaterVersion(versions.laterVersion());
     }
 
-    /** Continues from a saved comparison of the same two versions. */
+    /** Continues from a saved comparison of the same two versions. Call it before anything is recorded. */
     public synchronized void resume(VersionComparison before) {
-        sums.setCompared(before.getCompared())
-                .setUnintended(before.getUnintended())
-                .setIntended(before.getIntended())
-                .setLeftOut(before.getLeftOut())
-                .setRestored(before.getRestored())
-                .setFirstSequence(before.getFirstSequence())
-                .setLastSequence(before.getLastSequence());
+        sums.mergeFrom(
+                before.toBuilder().clearEarlier().clearLater().clearTrouble().build());
+        sums.clearInputs().clearEvents().clearKinds();
         inputs.resume(before.getInputsList());
         events.resume(before.getEventsList());
         before.getKindsList()
@@ -81,7 +77,6 @@ public final class Findings {
                         kinds.put(name(kind.getInputs(), kind.getDiffersIn(), kind.getIntended()), kind.toBuilder()));
     }
 
-    /** Records that the outputs are equal. */
     void onSame(Compared compared, Given given) {
         String type = type(compared);
         List<EventKind> same = new ArrayList<>();
@@ -110,25 +105,14 @@ public final class Findings {
                 found.add(new EventKind(type, intent));
             }
         });
-        return sample(
-                compared,
-                DifferenceKinds.describe(earlier, later, laterFormat)
-                        + (failure.isEmpty() ? "" : ", " + OutputText.line(() -> failure)),
-                intent,
-                found,
-                () -> OutputText.of(earlier, earlierFormat),
-                () -> OutputText.of(later, laterFormat));
+        String differsIn = DifferenceKinds.describe(earlier, later, differing)
+                + (failure.isEmpty() ? "" : ", " + OutputText.line(() -> failure));
+        return sample(compared, differsIn, intent, found, earlier, () -> OutputText.of(later, laterFormat));
     }
 
     /** Records that the later version failed on an input, which is never intended. */
     void onFailure(Compared compared, Given earlier, String what, String failure) {
-        sample(
-                compared,
-                what,
-                Intent.UNINTENDED,
-                List.of(),
-                () -> OutputText.of(earlier, earlierFormat),
-                () -> OutputText.ofFailure(failure));
+        sample(compared, what, Intent.UNINTENDED, List.of(), earlier, () -> OutputText.ofFailure(failure));
     }
 
     private @Nullable String sample(
@@ -136,7 +120,7 @@ public final class Findings {
             String differsIn,
             Intent intent,
             List<EventKind> found,
-            Supplier<VersionOutput> earlier,
+            Given earlier,
             Supplier<VersionOutput> later) {
         String type = count(compared, type(compared), intent, found);
         boolean isIntended = intent != Intent.UNINTENDED;
@@ -152,7 +136,7 @@ public final class Findings {
                         .setTimestampNanos(compared.timestampNanos())
                         .setClientId(compared.clientId())
                         .setInput(text(compared))
-                        .setEarlier(earlier.get())
+                        .setEarlier(OutputText.of(earlier, earlierFormat))
                         .setLater(later.get())
                         .build();
         synchronized (this) {
@@ -181,7 +165,6 @@ public final class Findings {
         return inputs + ": " + differsIn + (isIntended ? ", intended" : "");
     }
 
-    /** Attaches a minimal counterexample to a kind of difference. */
     public synchronized void onCounterexample(String name, List<String> recording) {
         DifferenceKind.Builder kind = kinds.get(name);
         if (kind != null) {
@@ -191,7 +174,7 @@ public final class Findings {
 
     private String type(Compared compared) {
         ByteBuffer input = compared.input();
-        return input == null ? TIMER : OutputText.line(() -> laterFormat.formatInputType(input.slice()));
+        return input == null ? TIMER : OutputText.inputType(input, laterFormat);
     }
 
     private String text(Compared compared) {
@@ -230,12 +213,10 @@ public final class Findings {
         sums.setTrouble(what);
     }
 
-    /** Returns the number of inputs with an unintended difference. */
     public synchronized long unintended() {
         return sums.getUnintended();
     }
 
-    /** Returns everything found so far. */
     public synchronized VersionComparison report() {
         VersionComparison.Builder report =
                 sums.clone().addAllInputs(inputs.build()).addAllEvents(events.build());

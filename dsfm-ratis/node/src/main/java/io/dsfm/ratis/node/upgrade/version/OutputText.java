@@ -55,29 +55,28 @@ public final class OutputText {
         return VersionOutput.newBuilder().setFailure(line(() -> failure)).build();
     }
 
-    /** Returns an encoded output as one line. */
     public static String output(byte[] output, TextFormat format) {
         return line(() -> output(OutputParts.read(output), format));
     }
 
     /** Returns the reply, the events and the timer changes as one line. */
     public static String output(Given given, TextFormat format) {
-        VersionOutput output = of(given, format);
-        List<String> parts = new ArrayList<>();
-        if (!output.getReply().isEmpty()) {
-            parts.add(output.getReply());
-        }
-        output.getEventsList().forEach(event -> parts.add("event " + event));
-        output.getTimersList().forEach(timer -> parts.add("timer " + timer));
-        return parts.isEmpty() ? "nothing" : line(() -> String.join("; ", parts));
+        return line(() -> String.join("; ", parts(of(given, format))));
     }
 
-    /** Returns an input as one line. */
+    /** Returns the failure, the reply, the events and the timer changes, or else the word "nothing". */
+    public static List<String> parts(VersionOutput output) {
+        List<String> parts = new ArrayList<>(List.of(output.getFailure(), output.getReply()));
+        parts.removeIf(String::isEmpty);
+        output.getEventsList().forEach(event -> parts.add("event " + event));
+        output.getTimersList().forEach(timer -> parts.add("timer " + timer));
+        return parts.isEmpty() ? List.of("nothing") : parts;
+    }
+
     public static String input(ByteBuffer input, TextFormat format) {
         return line(() -> format.formatInput(input.slice()));
     }
 
-    /** Returns the name of an input's type. */
     public static String inputType(ByteBuffer input, TextFormat format) {
         return line(() -> format.formatInputType(input.slice()));
     }
