@@ -60,7 +60,6 @@ final class Archiver {
                 .setGroupIdentity(log.groupId)
                 .setIndex(head.index())
                 .setTerm(head.term())
-                .setThroughMillis(snapshots.isRestorable() ? head.throughMillis() : 0)
                 .setOldestMillis(snapshots.oldestMillis())
                 .build();
     }

@@ -159,6 +159,7 @@ final class ArchiverIT {
         awaitArchived(last);
         await(() -> archive.chunks(0, chunk -> false).isEmpty());
 
+        await(() -> CommandRun.of("status", "--nodes", address()).out().matches("(?s).*oldest data: archive \\d.*"));
         assertThat(archive.snapshots()).singleElement().matches(snapshot -> snapshot.sequence() == 600);
         assertThat(restore(
                         0,

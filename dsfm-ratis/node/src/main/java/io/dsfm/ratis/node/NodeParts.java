@@ -406,7 +406,7 @@ final class NodeParts {
 
     private void registerMetrics() {
         JvmMetrics.register(metrics);
-        oldest.register(metrics);
+        oldest.register(metrics, archives::oldestNanos);
         metrics.ofExecution(execution, digests);
         metrics.ofShadows(shadows, execution);
         metrics.ofInputPath(inputPath);

@@ -45,8 +45,15 @@ public final class ArchiveHolds {
         }
     }
 
-    /** Returns what the archivers have reported recently. */
-    public synchronized List<ArchivePosition> positions() {
+    /** Returns the log time of the oldest data that the running archivers report, or {@link Long#MAX_VALUE}. */
+    public long oldestNanos() {
+        return positions().stream()
+                .mapToLong(position -> TimeUnit.MILLISECONDS.toNanos(position.getOldestMillis()))
+                .filter(nanos -> nanos > 0)
+                .reduce(Long.MAX_VALUE, Math::min);
+    }
+
+    private synchronized List<ArchivePosition> positions() {
         holds.values().removeIf(hold -> nanoClock.getAsLong() - hold.heardNanos > SILENT_NANOS_MAX);
         return holds.values().stream().map(Hold::position).toList();
     }

@@ -27,14 +27,20 @@ public record OldestData(SnapshotStore store, Execution execution, LongSupplier 
 
     private static final long NONE = Long.MAX_VALUE;
 
-    public void register(MetricRegistry metrics) {
+    public void register(MetricRegistry metrics, Callable<Long> archiveNanos) {
         Map<String, Callable<Long>> kinds = Map.of(
-                "snapshots", this::snapshotNanos,
-                "log", this::logNanos,
-                "results", execution.stream()::oldestNanos,
-                "replies", () -> execution.mostAdvanced().progress().oldestReplyNanos(),
+                "snapshots",
+                this::snapshotNanos,
+                "log",
+                this::logNanos,
+                "archive",
+                archiveNanos,
+                "results",
+                execution.stream()::oldestNanos,
+                "replies",
+                () -> execution.mostAdvanced().progress().oldestReplyNanos(),
                 "set-aside",
-                        () -> setAside().stream().map(OldestData::modifiedNanos).reduce(NONE, Math::min));
+                () -> setAside().stream().map(OldestData::modifiedNanos).reduce(NONE, Math::min));
         kinds.forEach((kind, oldest) ->
                 metrics.register("data.oldestMillis." + kind, (Gauge<@Nullable Long>) () -> ageMillis(oldest)));
     }

@@ -20,6 +20,7 @@ import io.dsfm.ratis.proto.DeployRequest;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.wire.RateLimitedWarning;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -32,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -87,9 +89,11 @@ public final class Deployment {
             thread.execute(() -> logFailure(this::resume));
             Future<?> unused =
                     thread.scheduleWithFixedDelay(() -> logFailure(this::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
-        } else if (builds.schema(builds.version()).length > 0) {
-            thread.execute(() -> logFailure(
-                    () -> OfflineJar.keep(builds.providers(builds.version()).get(0), config.dataDirectory())));
+        } else {
+            List<StateMachineProvider> all = Stream.concat(builds.configured().stream(), builds.shadows().stream())
+                    .map(Build::provider)
+                    .toList();
+            thread.execute(() -> logFailure(() -> OfflineJar.keep(all, config.dataDirectory())));
         }
     }
 

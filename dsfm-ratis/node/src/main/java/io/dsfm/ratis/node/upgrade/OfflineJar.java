@@ -10,34 +10,50 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/** Keeps a copy of a service's jar on a node without deployment, for offline readers of its log. The node never loads it. */
+/** Keeps a jar of each configured version on a node without deployment, for backups and archives. The node never loads them. */
 final class OfflineJar {
     private OfflineJar() {}
 
-    static void keep(StateMachineProvider build, Path directory) throws IOException {
+    /** Copies the first build of each version, and deletes all other copies. */
+    static void keep(List<StateMachineProvider> builds, Path directory) throws IOException {
         List<StoredJar> earlier = StoredJar.in(directory);
-        boolean isEmbedded = !(build instanceof VariantJar)
-                && build.hostedClass().getClassLoader() == OfflineJar.class.getClassLoader();
-        if (isEmbedded || earlier.stream().anyMatch(StoredJar::isDeployed)) {
+        if (earlier.stream().anyMatch(StoredJar::isDeployed)) {
             return;
         }
-        List<Path> files = List.copyOf(Fingerprint.ofContents(build).keySet());
-        if (files.size() != 1 || !Files.isRegularFile(files.get(0))) {
-            return;
+        Map<Integer, StoredJar> kept = new HashMap<>();
+        for (StateMachineProvider build : builds) {
+            boolean isEmbedded = !(build instanceof VariantJar)
+                    && build.hostedClass().getClassLoader() == OfflineJar.class.getClassLoader();
+            List<Path> files = isEmbedded
+                    ? List.of()
+                    : List.copyOf(Fingerprint.ofContents(build).keySet());
+            if (files.size() == 1
+                    && Files.isRegularFile(files.get(0))
+                    && !kept.containsKey(build.specificationVersion())) {
+                kept.put(build.specificationVersion(), copy(files.get(0), build.specificationVersion(), directory));
+            }
         }
-        StoredJar copy = StoredJar.of(directory, build.specificationVersion(), false, StoredJar.sha256(files.get(0)));
-        // The log needs the disk more.
-        if (earlier.contains(copy) || directory.toFile().getUsableSpace() < 10 * Files.size(files.get(0))) {
-            return;
-        }
-        Path partial = Directories.create(directory.resolve(StoredJar.FOLDER)).resolve("configured.part");
-        Files.copy(files.get(0), partial, StandardCopyOption.REPLACE_EXISTING);
-        DurableFile.force(partial);
         for (StoredJar old : earlier) {
-            Files.delete(old.file());
+            if (!kept.containsValue(old)) {
+                Files.delete(old.file());
+            }
         }
-        Files.move(partial, copy.file(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static StoredJar copy(Path jar, int version, Path directory) throws IOException {
+        StoredJar copy = StoredJar.of(directory, version, false, StoredJar.sha256(jar));
+        // The log needs the disk more.
+        if (!Files.exists(copy.file()) && directory.toFile().getUsableSpace() >= 10 * Files.size(jar)) {
+            Path partial =
+                    Directories.create(directory.resolve(StoredJar.FOLDER)).resolve("configured.part");
+            Files.copy(jar, partial, StandardCopyOption.REPLACE_EXISTING);
+            DurableFile.force(partial);
+            Files.move(partial, copy.file(), StandardCopyOption.ATOMIC_MOVE);
+        }
+        return copy;
     }
 }

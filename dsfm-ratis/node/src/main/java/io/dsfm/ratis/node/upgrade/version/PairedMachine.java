@@ -144,7 +144,7 @@ final class PairedMachine implements StateMachine {
     @Override
     public void onHistoryLost(long idFloor) {
         first.onHistoryLost(idFloor);
-        mirror("", null, false, (machine, buffer) -> machine.onHistoryLost(idFloor));
+        mirror("", null, machine -> machine.onHistoryLost(idFloor));
     }
 
     @Override
