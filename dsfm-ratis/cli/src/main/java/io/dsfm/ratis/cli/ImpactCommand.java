@@ -80,7 +80,7 @@ final class ImpactCommand extends PastCommand {
             printError("note: from sequence " + replica.sequence() + ", both sides run the group's version "
                     + replica.version() + ", which is newer than the fixed build");
         }
-        fork.fireOwnTimers(
+        fork.advance(
                 nextTimer,
                 (id, output) -> compare(() -> event("timer", "", fork.rows().timer(id)), null, output));
     }

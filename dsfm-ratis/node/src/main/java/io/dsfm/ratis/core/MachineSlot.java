@@ -247,7 +247,7 @@ final class MachineSlot {
         }
     }
 
-    private void announceEra(ReplicaCursor context) {
+    static void announceEra(StateMachine machine, ReplicaCursor context) {
         if (context.isEraNew) {
             try {
                 machine.onHistoryLost(context.timestampNanos() / 1_000);
@@ -258,7 +258,7 @@ final class MachineSlot {
     }
 
     void execute(ReplicaCursor context, ByteBuffer input, Output output) {
-        announceEra(context);
+        announceEra(machine, context);
         context.isEraNew = false;
         try {
             machine.execute(context, input, output);
@@ -273,7 +273,7 @@ final class MachineSlot {
 
     /** Fires a timer and returns the encoded output. */
     byte[] onTimer(ReplicaCursor context, TimerTable.Timer timer, Output output) {
-        announceEra(context);
+        announceEra(machine, context);
         context.isEraNew = false;
         try {
             machine.onTimer(context, timer.timerId(), output);
@@ -309,7 +309,7 @@ final class MachineSlot {
      * @throws VersionException if the version is not installed
      */
     void activate(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
-        announceEra(context); // a migration may use ids
+        announceEra(machine, context); // a migration may use ids
         switchVersion(activate, context, undo);
         closeDropped();
     }

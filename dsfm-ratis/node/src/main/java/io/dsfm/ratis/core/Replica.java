@@ -435,6 +435,11 @@ public final class Replica implements AutoCloseable {
         return Math.min(timers.nextDeadlineNanos(), inputs.nextStepNanos());
     }
 
+    /** Tells a copy of the machine about lost history, if the machine itself is about to be told. */
+    public void announceEra(StateMachine copy) {
+        MachineSlot.announceEra(copy, cursor);
+    }
+
     public TimerTable.Timer nextTimer() {
         return timers.first();
     }

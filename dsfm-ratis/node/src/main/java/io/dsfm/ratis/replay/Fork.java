@@ -75,8 +75,9 @@ public final class Fork implements AutoCloseable {
         return true;
     }
 
-    /** Fires the timers that are due, and that the group lacks because they precede its next one. */
-    public void fireOwnTimers(Timer next, BiConsumer<Long, byte[]> outputs) {
+    /** Reaches the replica's time, firing the due timers that the group lacks because they precede its next one. */
+    public void advance(Timer next, BiConsumer<Long, byte[]> outputs) {
+        actual.announceEra(machine);
         while (timers.first().deadlineNanos() < next.deadlineNanos()) {
             long dueNanos = Math.max(timers.first().deadlineNanos(), nowNanos + TIMER_NANOS);
             if (dueNanos > actual.timestampNanos()) {
