@@ -79,7 +79,6 @@ final class MemberSteps {
         return problem;
     }
 
-    /** Fails if an existing member has other addresses or another type than requested. */
     private static void requireSame(MemberStatus existing, MemberAddresses addresses, boolean isObserver)
             throws CommandException {
         String is = existing.getNode() + " is already a member, so nothing was changed: ";

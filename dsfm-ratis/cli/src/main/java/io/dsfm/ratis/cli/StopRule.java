@@ -22,7 +22,6 @@ final class StopRule {
     /** The leader's status serves as the baseline for this many further polls. It bounds the lag that is accepted. */
     private static final int BASELINE_POLLS = 4;
 
-    /** What the caller should do. */
     enum Outcome {
         SAFE,
         /** Poll again. */

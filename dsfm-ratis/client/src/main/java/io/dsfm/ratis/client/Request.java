@@ -106,7 +106,6 @@ final class Request extends CompletableFuture<Result> {
         provisionalFailure = null;
     }
 
-    /** Completes the request with its final result. */
     void onSettled(Result result) {
         input = null;
         onReleased(result);

@@ -87,7 +87,6 @@ final class StreamEndpoints {
         return foreign.containsAll(addresses);
     }
 
-    /** The current node is unreachable. */
     void onFailed() {
         failed.add(current());
     }

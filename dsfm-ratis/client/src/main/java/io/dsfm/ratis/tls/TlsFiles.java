@@ -57,7 +57,6 @@ final class TlsFiles<T> {
     private volatile T current;
     private volatile String problem = "";
 
-    /** Loads the files, and throws if they are unusable. */
     TlsFiles(Contents files, Assembly<T> assembly) throws ConfigException {
         this.assembly = assembly;
         used = files.reread();

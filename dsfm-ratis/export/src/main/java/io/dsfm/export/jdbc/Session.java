@@ -16,7 +16,6 @@ final class Session {
     final Dialect dialect;
     private final Duration timeout;
 
-    /** The statements of a transaction. */
     interface Work<T> {
         T run() throws SQLException, SinkException;
     }

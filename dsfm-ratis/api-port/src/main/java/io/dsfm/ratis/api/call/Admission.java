@@ -18,7 +18,6 @@ public final class Admission {
     private final AtomicInteger calls = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Creates a budget of {@code callsMax} calls whose requests total at most {@code bytesMax} bytes. */
     public Admission(int callsMax, long bytesMax) {
         this.callsMax = callsMax;
         this.bytesMax = bytesMax;

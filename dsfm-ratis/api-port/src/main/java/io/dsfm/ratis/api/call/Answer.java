@@ -5,11 +5,8 @@ import java.util.function.BiConsumer;
 
 /**
  * How a unary call ended.
- *
- * @param code the status code
  * @param message what went wrong; empty if the code is OK
  * @param response the encoded response message; empty unless the code is OK
- * @param fate whether the call was executed
  * @param sequence the sequence of the call's input, or {@link #NO_SEQUENCE}
  * @param index the index of the log entry that executed a service's command, or 0
  * @param isTooLarge whether the request exceeds a size limit; overload has the same code, but is temporary

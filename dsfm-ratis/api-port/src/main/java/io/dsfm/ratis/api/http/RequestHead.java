@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of an HTTP request that precedes its body.
- *
- * @param method the HTTP method
  * @param target the path, with its query string
  * @param headers returns all values of the header with the given lower-case name; empty if it is absent
  */

@@ -6,11 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 
-/**
- * The size limit of a request. It applies before and after decompression.
- *
- * @param bytesMax the maximum size
- */
+/** The size limit of a request. It applies before and after decompression. */
 public record RequestSize(int bytesMax) {
 
     /** Refuses a request that is known to have at least the given size. */

@@ -23,11 +23,6 @@ import org.jspecify.annotations.Nullable;
  * Checks the head of an HTTP request, so that a request that cannot succeed is refused before its body arrives.
  *
  * <p>Threading: thread-safe.
- *
- * @param methods the methods to serve
- * @param admission the budget of calls in flight
- * @param jsonSize the limit of a JSON body
- * @param protoSize the limit of a binary body
  * @param worker converts large messages, one at a time, so that they neither stall the event loop nor add up in memory
  * @param tokens null if the port takes no tokens
  */

@@ -43,7 +43,6 @@ public final class TableJson implements TableFormat {
     private final Supplier<@Nullable Schema> schema;
     private final Supplier<Map<String, Descriptor>> catalog;
 
-    /** Creates the format of the tables that a page describes. */
     public TableJson(TablePage page) {
         schema = Suppliers.memoize(() -> page.getSchema().isEmpty()
                 ? null
