@@ -67,18 +67,15 @@ final class CommandParser {
         long lowestTicks = Words.priceTicks(band.substring(0, at));
         long highestTicks = Words.priceTicks(band.substring(at + 1));
         words.require("feed");
-        String feed = words.word("none, top or depth");
-        return new Configure(symbolId, feed(feed), stepTicks, lowestTicks, highestTicks);
-    }
-
-    private static Feed feed(String word) {
-        return switch (word) {
+        String word = words.word("none, top or depth");
+        Feed feed = switch (word) {
             case "none" -> Feed.NONE;
             case "top" -> Feed.TOP;
             case "depth" -> Feed.DEPTH;
             default ->
                 throw new IllegalArgumentException("unknown feed: feed='" + word + "', accepted: none, top or depth");
         };
+        return new Configure(symbolId, feed, stepTicks, lowestTicks, highestTicks);
     }
 
     private static Command replace(Words words) {

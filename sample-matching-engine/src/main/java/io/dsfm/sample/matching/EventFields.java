@@ -1,6 +1,5 @@
 package io.dsfm.sample.matching;
 
-import io.dsfm.sample.matching.domain.Event;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -11,11 +10,7 @@ final class EventFields {
 
     private EventFields() {}
 
-    static Map<String, Object> of(Event event) {
-        return parts((Record) event);
-    }
-
-    private static Map<String, Object> parts(Record whole) {
+    static Map<String, Object> of(Record whole) {
         Map<String, Object> parts = new LinkedHashMap<>();
         for (RecordComponent component : whole.getClass().getRecordComponents()) {
             Object value = value(component, whole);
@@ -37,7 +32,7 @@ final class EventFields {
 
     private static Object plain(Object value) {
         if (value instanceof Record part) {
-            return parts(part);
+            return of(part);
         }
         if (value instanceof Enum<?> constant) {
             return ResultText.name(constant);

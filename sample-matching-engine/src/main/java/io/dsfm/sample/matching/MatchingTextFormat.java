@@ -50,7 +50,7 @@ public class MatchingTextFormat implements TextFormat {
     @Override
     public Map<String, Object> eventFields(int type, ByteBuffer event) {
         try {
-            return EventFields.of(Event.decode(type, event));
+            return EventFields.of((Record) Event.decode(type, event));
         } catch (IllegalArgumentException e) {
             return Map.of(); // formatEvent reports the event as unreadable
         }

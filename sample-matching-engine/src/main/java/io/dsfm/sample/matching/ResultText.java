@@ -50,7 +50,7 @@ final class ResultText {
                     + (cancel.scope() == CancelScope.OWN ? "" : " " + cancel.symbolId());
         }
         NewOrder order = (NewOrder) command;
-        return side(order.side()) + " " + order.symbolId() + " " + order.orderId() + " " + OrderText.terms(order);
+        return name(order.side()) + " " + order.symbolId() + " " + order.orderId() + " " + OrderText.terms(order);
     }
 
     private static String terms(Configure terms) {
@@ -91,16 +91,16 @@ final class ResultText {
         }
         if (event instanceof Event.Accepted accepted) {
             NewOrder order = accepted.order();
-            return "accepted " + accepted.clientId() + "/" + order.orderId() + " " + side(order.side()) + " symbol="
+            return "accepted " + accepted.clientId() + "/" + order.orderId() + " " + name(order.side()) + " symbol="
                     + order.symbolId() + " " + OrderText.terms(order);
         }
         if (event instanceof Event.Filled filled) {
             return "filled #" + filled.tradeNumber() + " " + filled.lots() + "@" + filled.priceTicks() + " symbol="
                     + filled.symbolId() + " maker=" + key(filled.maker()) + " left=" + filled.makerLeftLots()
-                    + " taker=" + key(filled.taker()) + " " + side(filled.takerSide());
+                    + " taker=" + key(filled.taker()) + " " + name(filled.takerSide());
         }
         if (event instanceof Event.Cancelled cancelled) {
-            return "cancelled " + key(cancelled.order()) + " " + side(cancelled.side()) + " symbol="
+            return "cancelled " + key(cancelled.order()) + " " + name(cancelled.side()) + " symbol="
                     + cancelled.symbolId() + " lots=" + cancelled.takenLots() + " left=" + cancelled.leftLots() + " "
                     + name(cancelled.reason());
         }
@@ -108,23 +108,15 @@ final class ResultText {
             String what = rejected.command() == null ? "unknown command" : name(rejected.command());
             return "rejected " + key(rejected.order()) + " " + what + " " + rejected.code();
         }
-        return event instanceof Event.Replaced || event instanceof Event.Triggered
-                ? orderEvent(event)
-                : symbolEvent(event);
-    }
-
-    private static String orderEvent(Event event) {
         if (event instanceof Event.Triggered triggered) {
-            return "triggered " + key(triggered.order()) + " " + side(triggered.side()) + " symbol="
+            return "triggered " + key(triggered.order()) + " " + name(triggered.side()) + " symbol="
                     + triggered.symbolId();
         }
-        Event.Replaced replaced = (Event.Replaced) event;
-        return "replaced " + key(replaced.order()) + " " + side(replaced.side()) + " symbol=" + replaced.symbolId()
-                + " " + replaced.quantityLots() + "@" + replaced.priceTicks()
-                + (replaced.keepsPlace() ? " keeps-place" : "");
-    }
-
-    private static String symbolEvent(Event event) {
+        if (event instanceof Event.Replaced replaced) {
+            return "replaced " + key(replaced.order()) + " " + name(replaced.side()) + " symbol=" + replaced.symbolId()
+                    + " " + replaced.quantityLots() + "@" + replaced.priceTicks()
+                    + (replaced.keepsPlace() ? " keeps-place" : "");
+        }
         if (event instanceof Event.StateSet set) {
             return "state-set " + set.symbolId() + " " + name(set.state());
         }
@@ -149,7 +141,7 @@ final class ResultText {
             return text.toString();
         }
         if (answer instanceof Answer.Order order) {
-            return "order " + key(order.key()) + " " + side(order.side()) + " symbol=" + order.symbolId() + " "
+            return "order " + key(order.key()) + " " + name(order.side()) + " symbol=" + order.symbolId() + " "
                     + order.leftLots() + "@" + order.priceTicks() + OrderText.rest(order);
         }
         if (answer instanceof Report report) {
@@ -185,10 +177,6 @@ final class ResultText {
                 + "\nbids orders=" + report.bids() + " best " + level(report.bestBid())
                 + "\nasks orders=" + report.asks() + " best " + level(report.bestAsk())
                 + "\nwaiting buys=" + report.waitingBuys() + " sells=" + report.waitingSells();
-    }
-
-    private static String side(Side side) {
-        return side == Side.BUY ? "buy" : "sell";
     }
 
     private static String key(OrderKey key) {

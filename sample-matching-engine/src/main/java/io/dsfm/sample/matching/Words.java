@@ -59,19 +59,15 @@ final class Words {
     }
 
     static long number(String text, String what, long min, long max) {
-        long value;
         try {
-            value = Long.parseLong(text);
+            long value = Long.parseLong(text);
+            if (value >= min && value <= max) {
+                return value;
+            }
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(notAccepted(text, what, min, max), e);
+            // rejected below
         }
-        if (value < min || value > max) {
-            throw new IllegalArgumentException(notAccepted(text, what, min, max));
-        }
-        return value;
-    }
-
-    private static String notAccepted(String text, String what, long min, long max) {
-        return "invalid " + what + ": " + what + "='" + text + "', accepted: " + min + " to " + max;
+        throw new IllegalArgumentException(
+                "invalid " + what + ": " + what + "='" + text + "', accepted: " + min + " to " + max);
     }
 }

@@ -10,6 +10,12 @@ public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Rep
     /** A price level: its displayed quantity and its number of orders. */
     record Level(long priceTicks, long lots, long orders) {
         static final int SIZE_BYTES = 24;
+
+        void put(byte[] bytes, int offset) {
+            BigEndian.putLong(bytes, offset, priceTicks);
+            BigEndian.putLong(bytes, offset + 8, lots);
+            BigEndian.putLong(bytes, offset + 16, orders);
+        }
     }
 
     /** The best levels of both sides, best first. */
@@ -29,12 +35,8 @@ public sealed interface Answer permits Answer.Depth, Answer.Order, Counters, Rep
         }
 
         private static void put(byte[] bytes, int offset, List<Level> levels) {
-            int at = offset;
-            for (Level level : levels) {
-                BigEndian.putLong(bytes, at, level.priceTicks());
-                BigEndian.putLong(bytes, at + 8, level.lots());
-                BigEndian.putLong(bytes, at + 16, level.orders());
-                at += Level.SIZE_BYTES;
+            for (int i = 0; i < levels.size(); i++) {
+                levels.get(i).put(bytes, offset + Level.SIZE_BYTES * i);
             }
         }
 

@@ -89,18 +89,7 @@ public record NewOrder(
     }
 
     public NewOrder withType(OrderType newType, long newStopPriceTicks) {
-        return new NewOrder(
-                symbolId,
-                orderId,
-                side,
-                newType,
-                timeInForce,
-                priceTicks,
-                quantityLots,
-                newStopPriceTicks,
-                displayLots,
-                deadlineNanos,
-                selfTrade);
+        return copy(newType, timeInForce, newStopPriceTicks, displayLots, deadlineNanos, selfTrade);
     }
 
     public NewOrder withStopPrice(long newStopPriceTicks) {
@@ -109,33 +98,11 @@ public record NewOrder(
 
     /** Returns a copy that is an iceberg order with the given peak size. */
     public NewOrder withDisplay(long newDisplayLots) {
-        return new NewOrder(
-                symbolId,
-                orderId,
-                side,
-                type,
-                timeInForce,
-                priceTicks,
-                quantityLots,
-                stopPriceTicks,
-                newDisplayLots,
-                deadlineNanos,
-                selfTrade);
+        return copy(type, timeInForce, stopPriceTicks, newDisplayLots, deadlineNanos, selfTrade);
     }
 
     public NewOrder withTimeInForce(TimeInForce newTimeInForce, long newDeadlineNanos) {
-        return new NewOrder(
-                symbolId,
-                orderId,
-                side,
-                type,
-                newTimeInForce,
-                priceTicks,
-                quantityLots,
-                stopPriceTicks,
-                displayLots,
-                newDeadlineNanos,
-                selfTrade);
+        return copy(type, newTimeInForce, stopPriceTicks, displayLots, newDeadlineNanos, selfTrade);
     }
 
     /** Returns a good-till-time copy with the given deadline. */
@@ -144,18 +111,11 @@ public record NewOrder(
     }
 
     public NewOrder withSelfTrade(SelfTrade newSelfTrade) {
-        return new NewOrder(
-                symbolId,
-                orderId,
-                side,
-                type,
-                timeInForce,
-                priceTicks,
-                quantityLots,
-                stopPriceTicks,
-                displayLots,
-                deadlineNanos,
-                newSelfTrade);
+        return copy(type, timeInForce, stopPriceTicks, displayLots, deadlineNanos, newSelfTrade);
+    }
+
+    private NewOrder copy(OrderType kind, TimeInForce time, long stop, long peak, long deadline, SelfTrade mode) {
+        return new NewOrder(symbolId, orderId, side, kind, time, priceTicks, quantityLots, stop, peak, deadline, mode);
     }
 
     /** Whether the order needs the long form of the message. */

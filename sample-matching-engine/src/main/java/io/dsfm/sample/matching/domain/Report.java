@@ -46,19 +46,13 @@ public record Report(
         BigEndian.putLong(bytes, 72, statistics.lowTicks());
         BigEndian.putLong(bytes, 80, statistics.trades());
         BigEndian.putLong(bytes, 88, statistics.tradedLots());
-        put(bytes, 96, bestBid);
-        put(bytes, 120, bestAsk);
+        bestBid.put(bytes, 96);
+        bestAsk.put(bytes, 120);
         BigEndian.putInt(bytes, 144, bids);
         BigEndian.putInt(bytes, 148, asks);
         BigEndian.putInt(bytes, 152, waitingBuys);
         BigEndian.putInt(bytes, 156, waitingSells);
         return bytes;
-    }
-
-    private static void put(byte[] bytes, int offset, Level level) {
-        BigEndian.putLong(bytes, offset, level.priceTicks());
-        BigEndian.putLong(bytes, offset + 8, level.lots());
-        BigEndian.putLong(bytes, offset + 16, level.orders());
     }
 
     static Report decode(FieldReader fields) {

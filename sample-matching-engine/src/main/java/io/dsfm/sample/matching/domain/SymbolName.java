@@ -8,10 +8,8 @@ final class SymbolName {
     private SymbolName() {}
 
     static boolean isValid(String name) {
-        if (name.isEmpty() || name.length() > Limits.MAX_NAME_BYTES) {
-            return false;
-        }
-        return name.chars().allMatch(SymbolName::isPrintable);
+        boolean fits = !name.isEmpty() && name.length() <= Limits.MAX_NAME_BYTES;
+        return fits && name.chars().allMatch(SymbolName::isPrintable);
     }
 
     static boolean isPrintable(int character) {

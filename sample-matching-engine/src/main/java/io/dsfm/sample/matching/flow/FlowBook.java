@@ -1,6 +1,7 @@
 package io.dsfm.sample.matching.flow;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * The generator's model of one side of a book: a queue for each of a fixed number of price steps, and a bitmap of the
@@ -10,14 +11,14 @@ final class FlowBook {
 
     static final int STEPS = 1 << 14;
 
-    /** No order, or no non-empty step. */
+    /** No order, or no non-empty step, as in the searches of a {@link BitSet}. */
     static final int NONE = -1;
 
     private final boolean isBid;
     private final FlowOrders orders;
     private final int[] first = new int[STEPS];
     private final int[] last = new int[STEPS];
-    private final long[] used = new long[STEPS / 64];
+    private final BitSet used = new BitSet(STEPS);
     private int bestStep = NONE;
 
     FlowBook(boolean isBid, FlowOrders orders) {
@@ -41,7 +42,7 @@ final class FlowBook {
         orders.behind[order] = NONE;
         if (last[step] == NONE) {
             first[step] = order;
-            used[step >> 6] |= 1L << step;
+            used.set(step);
             boolean isBest = bestStep == NONE || (isBid ? step > bestStep : step < bestStep);
             bestStep = isBest ? step : bestStep;
         } else {
@@ -64,28 +65,10 @@ final class FlowBook {
             orders.before[behind] = before;
         }
         if (first[step] == NONE) {
-            used[step >> 6] &= ~(1L << step);
+            used.clear(step);
             if (step == bestStep) {
-                bestStep = isBid ? nextBelow(step) : nextAbove(step);
+                bestStep = isBid ? used.previousSetBit(step) : used.nextSetBit(step);
             }
         }
-    }
-
-    private int nextBelow(int step) {
-        for (int word = step >> 6; word >= 0; word--) {
-            if (used[word] != 0) {
-                return (word << 6) + 63 - Long.numberOfLeadingZeros(used[word]);
-            }
-        }
-        return NONE;
-    }
-
-    private int nextAbove(int step) {
-        for (int word = step >> 6; word < used.length; word++) {
-            if (used[word] != 0) {
-                return (word << 6) + Long.numberOfTrailingZeros(used[word]);
-            }
-        }
-        return NONE;
     }
 }

@@ -31,9 +31,7 @@ final class FlowOrders {
         side = new int[capacity];
         live = new int[capacity];
         positionInLive = new int[capacity];
-        for (int i = 0; i < capacity; i++) {
-            live[i] = i;
-        }
+        Arrays.setAll(live, i -> i);
         Arrays.fill(recentId, -1);
     }
 

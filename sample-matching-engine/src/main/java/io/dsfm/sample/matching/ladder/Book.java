@@ -177,13 +177,6 @@ final class Book {
             throw new IllegalStateException("invalid saved symbol terms: state=" + words[0] + ", feed=" + words[1]);
         }
         terms(new SymbolTerms(state, feed, (int) words[2], words[3], words[4]));
-        firstTicks = words[5];
-        lastTicks = words[6];
-        highTicks = words[7];
-        lowTicks = words[8];
-        trades = words[9];
-        tradedLots = words[10];
-        touchedLowTicks = words[11];
-        touchedHighTicks = words[12];
+        statistics(new Statistics(words[5], words[6], words[7], words[8], words[9], words[10], words[11], words[12]));
     }
 }

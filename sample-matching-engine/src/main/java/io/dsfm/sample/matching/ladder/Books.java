@@ -1,6 +1,8 @@
 package io.dsfm.sample.matching.ladder;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -8,36 +10,25 @@ import org.jspecify.annotations.Nullable;
 final class Books {
 
     private final Int2ObjectHashMap<Book> byId = new Int2ObjectHashMap<>();
-    private Book[] sorted = new Book[8];
-    private int count;
+    private final List<Book> sorted = new ArrayList<>();
 
     void clear() {
         byId.clear();
-        count = 0;
+        sorted.clear();
     }
 
     void add(Book book) {
-        if (count == sorted.length) {
-            sorted = Arrays.copyOf(sorted, count * 2);
-        }
-        int at = count++;
-        while (at > 0 && sorted[at - 1].symbolId > book.symbolId) {
-            sorted[at] = sorted[at - 1];
+        int at = sorted.size();
+        while (at > 0 && sorted.get(at - 1).symbolId > book.symbolId) {
             at--;
         }
-        sorted[at] = book;
+        sorted.add(at, book);
         byId.put(book.symbolId, book);
     }
 
     Book remove(int symbolId) {
-        int at = 0;
-        while (sorted[at].symbolId != symbolId) {
-            at++;
-        }
-        Book book = sorted[at];
-        count--;
-        System.arraycopy(sorted, at + 1, sorted, at, count - at);
-        byId.remove(symbolId);
+        Book book = Objects.requireNonNull(byId.remove(symbolId));
+        sorted.remove(book);
         return book;
     }
 
@@ -47,11 +38,11 @@ final class Books {
     }
 
     int count() {
-        return count;
+        return sorted.size();
     }
 
     /** The book at a zero-based index, in ascending order of symbol id. */
     Book at(int index) {
-        return sorted[index];
+        return sorted.get(index);
     }
 }

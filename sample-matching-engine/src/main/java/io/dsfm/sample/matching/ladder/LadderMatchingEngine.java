@@ -178,6 +178,6 @@ final class LadderMatchingEngine implements StateMachine, Revertible {
 
     @Override
     public void forgetBefore(long point) {
-        state.forgetBefore(point);
+        state.journal.forgetBefore(point);
     }
 }

@@ -10,7 +10,7 @@ import java.util.Arrays;
  *
  * <p>Threading: one thread.
  */
-final class LevelRecords {
+class LevelRecords {
 
     private static final int WORDS_SHIFT = 2;
     private static final int PAGE_SHIFT = 12;
@@ -87,7 +87,7 @@ final class LevelRecords {
         return page[offset + KEY] == key && OrderRecords.upper(page[offset + LADDER_COUNT]) == ladder;
     }
 
-    int ladder(int level) {
+    int ladderOf(int level) {
         return OrderRecords.upper(page(level)[offset(level) + LADDER_COUNT]);
     }
 
@@ -135,7 +135,10 @@ final class LevelRecords {
         change(level, lots, 1);
     }
 
-    /** Accounts for the removal of an order that displayed {@code lots} and had the given neighbours. */
+    /**
+     * Accounts for the removal of an order that displayed {@code lots} and had the given neighbours. If the level becomes
+     * empty, the caller must then call {@link Levels#emptied}.
+     */
     void leave(int level, int before, int behind, long lots) {
         ends(level, before, behind, before, behind);
         change(level, -lots, -1);

@@ -11,7 +11,7 @@ import java.util.Arrays;
  *
  * <p>Threading: one thread.
  */
-final class Levels {
+final class Levels extends LevelRecords {
 
     /** The number of ladders per symbol: bids, asks, buy stops, sell stops. */
     static final int LADDERS = 4;
@@ -19,8 +19,7 @@ final class Levels {
     /** The maximum number of empty levels retained. */
     static final int MAX_EMPTIED = 64;
 
-    private final LevelRecords records = new LevelRecords();
-    private final LevelCache cache = new LevelCache(records);
+    private final LevelCache cache = new LevelCache(this);
     private PriceLadder[] ladders = new PriceLadder[4 * LADDERS];
     private int ladderCount;
     private final Chunk.Pool chunks = new Chunk.Pool();
@@ -33,11 +32,12 @@ final class Levels {
 
     private int nextEmptied;
 
+    @Override
     void clear() {
         while (ladderCount > 0) {
             ladders[--ladderCount].clear();
         }
-        records.clear();
+        super.clear();
         cache.clear();
         Arrays.fill(emptied, RecordPool.NONE);
     }
@@ -90,7 +90,7 @@ final class Levels {
     }
 
     int add(PriceLadder ladder, long key) {
-        int level = records.take(ladder.ordinal(), key);
+        int level = take(ladder.ordinal(), key);
         ladder.insert(key, level);
         return level;
     }
@@ -107,9 +107,9 @@ final class Levels {
         int oldest = emptied[nextEmptied];
         emptied[nextEmptied] = level;
         nextEmptied = nextEmptied + 1 & MAX_EMPTIED - 1;
-        if (oldest != level && oldest != RecordPool.NONE && records.isEmpty(oldest)) {
-            ladder(records.ladder(oldest)).remove(records.key(oldest));
-            records.free(oldest);
+        if (oldest != level && oldest != RecordPool.NONE && isEmpty(oldest)) {
+            ladder(ladderOf(oldest)).remove(key(oldest));
+            free(oldest);
         }
     }
 
@@ -123,56 +123,7 @@ final class Levels {
         do {
             int level = ladder.bestLevel();
             ladder.removeBest();
-            records.free(level);
-        } while (ladder.bestLevel() != RecordPool.NONE && records.count(ladder.bestLevel()) == 0);
-    }
-
-    /** The level's displayed quantity. */
-    long lots(int level) {
-        return records.lots(level);
-    }
-
-    /** Whether the record holds this ladder's level with this key; for validation. */
-    boolean isAt(int level, PriceLadder ladder, long key) {
-        return records.isAt(level, ladder.ordinal(), key);
-    }
-
-    int count(int level) {
-        return records.count(level);
-    }
-
-    long key(int level) {
-        return records.key(level);
-    }
-
-    int first(int level) {
-        return records.first(level);
-    }
-
-    int last(int level) {
-        return records.last(level);
-    }
-
-    /** See {@link LevelRecords#join}. */
-    void join(int level, int before, int order, int behind, long lots) {
-        records.join(level, before, order, behind, lots);
-    }
-
-    void append(int level, int order, long lots) {
-        records.append(level, order, lots);
-    }
-
-    /** See {@link LevelRecords#leave}. If the level becomes empty, the caller must then call {@link #emptied}. */
-    void leave(int level, int before, int behind, long lots) {
-        records.leave(level, before, behind, lots);
-    }
-
-    void change(int level, long lots, int orders) {
-        records.change(level, lots, orders);
-    }
-
-    /** The number of allocated levels. */
-    int used() {
-        return records.used();
+            free(level);
+        } while (ladder.bestLevel() != RecordPool.NONE && count(ladder.bestLevel()) == 0);
     }
 }

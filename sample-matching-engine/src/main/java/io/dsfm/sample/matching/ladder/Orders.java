@@ -45,11 +45,6 @@ final class Orders {
         return records.orders.used();
     }
 
-    /** The number of orders that have an extension. */
-    int extended() {
-        return records.extensions.used();
-    }
-
     /** The order with this key, or {@link RecordPool#NONE}. */
     int find(long clientId, long orderId) {
         return index.find(OrderIndex.hash(clientId, orderId), clientId, orderId);

@@ -22,7 +22,7 @@ final class State {
     final StateDigest digest = new StateDigest();
     final Levels levels = new Levels();
     final Changes changes = new Changes(levels);
-    private final Journal journal = new Journal();
+    final Journal journal = new Journal();
     final OrderRecords records = new OrderRecords();
     final Orders orders = new Orders(records, levels, changes, digest, journal);
     private final long[] counters = new long[COUNTERS];
@@ -126,9 +126,5 @@ final class State {
             journal.undoLast(this);
         }
         journal.returnTo(mark, counters);
-    }
-
-    void forgetBefore(long point) {
-        journal.forgetBefore(point);
     }
 }

@@ -6,6 +6,7 @@ import io.dsfm.sample.matching.domain.Statistics;
 import io.dsfm.sample.matching.domain.SymbolState;
 import io.dsfm.sample.matching.domain.SymbolTerms;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +15,10 @@ final class Book {
 
     final int symbolId;
     final String name;
-    final Queues bids = Queues.highestFirst();
-    final Queues asks = Queues.lowestFirst();
-    final Queues waitingBuys = Queues.lowestFirst();
-    final Queues waitingSells = Queues.highestFirst();
+    final Queues bids = new Queues(Comparator.reverseOrder());
+    final Queues asks = new Queues(Comparator.naturalOrder());
+    final Queues waitingBuys = new Queues(Comparator.naturalOrder());
+    final Queues waitingSells = new Queues(Comparator.reverseOrder());
     private final long identity;
 
     SymbolTerms terms;

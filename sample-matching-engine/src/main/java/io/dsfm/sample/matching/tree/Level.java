@@ -1,8 +1,6 @@
 package io.dsfm.sample.matching.tree;
 
 import io.dsfm.sample.matching.domain.Answer;
-import java.util.Iterator;
-import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariants: {@link #shownLots} is the sum of the orders' displayed quantities.
  */
-final class Level implements Iterable<Order> {
+final class Level {
 
     final long priceTicks;
     private @Nullable Order first;
@@ -69,28 +67,6 @@ final class Level implements Iterable<Order> {
     @Nullable
     Order first() {
         return first;
-    }
-
-    @Override
-    public Iterator<Order> iterator() {
-        return new Iterator<>() {
-            private @Nullable Order next = first;
-
-            @Override
-            public boolean hasNext() {
-                return next != null;
-            }
-
-            @Override
-            public Order next() {
-                Order order = next;
-                if (order == null) {
-                    throw new NoSuchElementException("the queue has ended: priceTicks=" + priceTicks);
-                }
-                next = order.behind;
-                return order;
-            }
-        };
     }
 
     Answer.Level summary() {

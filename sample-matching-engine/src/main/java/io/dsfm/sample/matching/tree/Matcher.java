@@ -7,7 +7,6 @@ import io.dsfm.sample.matching.domain.SelfTrade;
 import io.dsfm.sample.matching.domain.StateDigest;
 import io.dsfm.sample.matching.domain.TimeInForce;
 import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.Map;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
@@ -131,15 +130,16 @@ final class Matcher {
             if (!incoming.side.crosses(incoming.limitTicks(), level.getKey())) {
                 return false;
             }
-            Iterator<Order> first = level.getValue().iterator();
+            Order next = level.getValue().first();
             Queue<Replenished> behind = new ArrayDeque<>();
-            while (first.hasNext() || !behind.isEmpty()) {
+            while (next != null || !behind.isEmpty()) {
                 if (met++ == Limits.MAX_FILLS_PER_ORDER) {
                     return false;
                 }
-                Replenished again = null;
-                if (first.hasNext()) {
-                    Order maker = first.next();
+                Replenished again;
+                if (next != null) {
+                    Order maker = next;
+                    next = maker.behind;
                     boolean isOwn = maker.key.clientId() == incoming.key.clientId();
                     if (maker.isExpired(nowNanos) || isOwn && incoming.selfTrade == SelfTrade.CANCEL_OLDEST) {
                         continue;

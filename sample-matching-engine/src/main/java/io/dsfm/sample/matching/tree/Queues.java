@@ -19,16 +19,8 @@ final class Queues {
     private final TreeMap<Long, Level> levels;
     private int orders;
 
-    private Queues(Comparator<Long> order) {
-        this.levels = new TreeMap<>(order);
-    }
-
-    static Queues highestFirst() {
-        return new Queues(Comparator.reverseOrder());
-    }
-
-    static Queues lowestFirst() {
-        return new Queues(Comparator.naturalOrder());
+    Queues(Comparator<Long> bestFirst) {
+        this.levels = new TreeMap<>(bestFirst);
     }
 
     static long priceTicks(Order order) {
@@ -78,7 +70,7 @@ final class Queues {
     List<Order> inOrder(int max) {
         List<Order> inOrder = new ArrayList<>();
         for (Level level : levels.values()) {
-            for (Order order : level) {
+            for (Order order = level.first(); order != null; order = order.behind) {
                 if (inOrder.size() == max) {
                     return inOrder;
                 }
@@ -100,13 +92,6 @@ final class Queues {
     }
 
     List<Answer.Level> depth(int max) {
-        List<Answer.Level> depth = new ArrayList<>();
-        for (Level level : levels.values()) {
-            if (depth.size() == max) {
-                break;
-            }
-            depth.add(level.summary());
-        }
-        return depth;
+        return levels.values().stream().limit(max).map(Level::summary).toList();
     }
 }

@@ -26,11 +26,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The reference matching engine, written to be read alongside the specification.
@@ -65,8 +63,7 @@ final class TreeMatchingEngine implements StateMachine {
         RejectCode garbled = command.decode(input);
         results.begin(context.clientId(), outputs);
         matcher.begin(context.timestampNanos());
-        if (garbled != RejectCode.NONE) {
-            results.rejected(garbled);
+        if (rejects(garbled)) {
             return;
         }
         switch (command.type()) {
@@ -80,10 +77,16 @@ final class TreeMatchingEngine implements StateMachine {
         }
     }
 
-    private void addSymbol() {
-        RejectCode code = checks.addSymbol();
+    /** Publishes the rejection, if the code is one. */
+    private boolean rejects(RejectCode code) {
         if (code != RejectCode.NONE) {
             results.rejected(code);
+        }
+        return code != RejectCode.NONE;
+    }
+
+    private void addSymbol() {
+        if (rejects(checks.addSymbol())) {
             return;
         }
         addBook(command.symbolId(), command.symbolName(), SymbolTerms.INITIAL, Statistics.NONE);
@@ -100,9 +103,7 @@ final class TreeMatchingEngine implements StateMachine {
 
     private void newOrder(InputContext context) {
         OrderKey key = new OrderKey(context.clientId(), command.orderId());
-        RejectCode code = checks.newOrder(key, context.timestampNanos());
-        if (code != RejectCode.NONE) {
-            results.rejected(code);
+        if (rejects(checks.newOrder(key, context.timestampNanos()))) {
             return;
         }
         acceptedOrders++;
@@ -155,9 +156,7 @@ final class TreeMatchingEngine implements StateMachine {
 
     private void replace(InputContext context) {
         Order order = orders.find(new OrderKey(context.clientId(), command.orderId()));
-        RejectCode code = checks.replace(order, context.timestampNanos());
-        if (code != RejectCode.NONE || order == null) {
-            results.rejected(code);
+        if (rejects(checks.replace(order, context.timestampNanos())) || order == null) {
             return;
         }
         Book book = order.book;
@@ -177,36 +176,19 @@ final class TreeMatchingEngine implements StateMachine {
 
     private void massCancel(InputContext context) {
         boolean isOneSymbol = command.scope() != CancelScope.OWN;
-        RejectCode code = isOneSymbol ? checks.knownSymbol() : RejectCode.NONE;
-        if (code != RejectCode.NONE) {
-            results.rejected(code);
+        if (rejects(isOneSymbol ? checks.knownSymbol() : RejectCode.NONE)) {
             return;
         }
         Collection<Book> booksInScope = isOneSymbol ? List.of(books.get(command.symbolId())) : books.values();
         boolean isAllClients = command.scope() == CancelScope.ALL_IN_SYMBOL;
-        List<Order> inScope =
-                firstOrders(booksInScope, order -> isAllClients || order.key.clientId() == context.clientId());
+        List<Order> inScope = booksInScope.stream()
+                .flatMap(book -> book.inOrder(book.orders()).stream())
+                .filter(order -> isAllClients || order.key.clientId() == context.clientId())
+                .limit(Limits.MAX_CANCELS_PER_INPUT + 1) // one more shows that orders remain
+                .toList();
         int cancelled = cancelFirst(inScope, CancelReason.MASS_CANCEL);
         feed.publish(results);
         results.reply(command.symbolId(), 0, inScope.size() > cancelled ? 1 : 0, cancelled);
-    }
-
-    /**
-     * The first orders in scope, in canonical order. Returns one more than the cancel limit to show that more remain.
-     */
-    private static List<Order> firstOrders(Collection<Book> booksInScope, Predicate<Order> scope) {
-        List<Order> first = new ArrayList<>();
-        for (Book book : booksInScope) {
-            for (Order order : book.inOrder(book.orders())) {
-                if (scope.test(order)) {
-                    first.add(order);
-                }
-                if (first.size() > Limits.MAX_CANCELS_PER_INPUT) {
-                    return first;
-                }
-            }
-        }
-        return first;
     }
 
     private int cancelFirst(List<Order> inScope, CancelReason reason) {
@@ -216,20 +198,13 @@ final class TreeMatchingEngine implements StateMachine {
     }
 
     private void configure() {
-        RejectCode code = checks.knownSymbol();
-        if (code != RejectCode.NONE) {
-            results.rejected(code);
+        if (rejects(checks.knownSymbol())) {
             return;
         }
         Book book = books.get(command.symbolId());
-        setTerms(
-                book,
-                new SymbolTerms(
-                        book.terms.state(),
-                        command.feed(),
-                        command.stepTicks(),
-                        command.lowestTicks(),
-                        command.highestTicks()));
+        SymbolTerms terms = new SymbolTerms(
+                book.terms.state(), command.feed(), command.stepTicks(), command.lowestTicks(), command.highestTicks());
+        setTerms(book, terms);
         results.configured();
         results.reply(book.symbolId, 0, 0, 0);
     }
@@ -241,9 +216,7 @@ final class TreeMatchingEngine implements StateMachine {
     }
 
     private void setState(InputContext context) {
-        RejectCode code = checks.setState();
-        if (code != RejectCode.NONE) {
-            results.rejected(code);
+        if (rejects(checks.setState())) {
             return;
         }
         Book book = books.get(command.symbolId());

@@ -36,7 +36,7 @@ final class Validation {
         check(walkedOrders == state.orders.count(), "order count differs from the orders in books", walkedOrders);
         check(walkedLevels == state.levels.used(), "level count differs from the levels on ladders", walkedLevels);
         check(
-                walkedExtensions == state.orders.extended(),
+                walkedExtensions == state.records.extensions.used(),
                 "extension count differs from the extended orders",
                 walkedExtensions);
         check(computed.value(state.counters()) == state.digest(), "the digest does not match the state", 0);
@@ -113,7 +113,7 @@ final class Validation {
         }
         walkedOrders += count;
         check(count == state.levels.count(level), "a level's orders were miscounted", level);
-        check(state.levels.isAt(level, ladder, key), "a level's record has the wrong ladder or key", level);
+        check(state.levels.isAt(level, ladder.ordinal(), key), "a level's record has the wrong ladder or key", level);
         check(count > 0 || state.levels.isEmptied(level), "an empty level was leaked", level);
         check(count > 0 || level != ladder.bestLevel(), "the best level has no orders", level);
         check(shownLots == state.levels.lots(level), "a level's lots were miscounted", level);

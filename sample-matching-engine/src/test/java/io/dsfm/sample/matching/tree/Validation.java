@@ -58,7 +58,7 @@ final class Validation {
             long lastArrival = 0;
             long shownLots = 0;
             int before = walked.size();
-            for (Order order : level) {
+            for (Order order = level.first(); order != null; order = order.behind) {
                 check(order.level == level, "an order points to the wrong level", order.key);
                 check(Queues.priceTicks(order) == priceTicks, "an order is at the wrong price", order.key);
                 check(order.arrival > lastArrival, "an order violates time priority", order.key);
