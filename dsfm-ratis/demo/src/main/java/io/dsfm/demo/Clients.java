@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,30 +53,22 @@ final class Clients implements AutoCloseable {
             throws IOException, InterruptedException {
         for (long id = firstId; id < firstId + count; id++) {
             ClientOptions options = new ClientOptions(addresses, "", id, window, deadline);
-            connect(options, isFirstKillable && id == firstId ? this::inSeparateProcess : this::onSharedThread);
+            Journal journal = new Journal(directory, id);
+            journals.add(journal);
+            Function<OrderEntry.Receiver, OrderEntry> entry = isFirstKillable && id == firstId
+                    ? receiver -> inSeparateProcess(options, receiver)
+                    : receiver -> new GroupEntry(options, threads::connect, receiver);
+            try {
+                traders.add(Trader.connect(journal, entry));
+            } catch (ExecutionException | TimeoutException | IllegalStateException e) {
+                throw new ClusterException("cannot open a client session: clientId=" + id + ", " + e, e);
+            }
         }
-    }
-
-    private void connect(ClientOptions options, BiFunction<ClientOptions, OrderEntry.Receiver, OrderEntry> connector)
-            throws IOException, InterruptedException {
-        Journal journal = new Journal(directory, options.clientId());
-        journals.add(journal);
-        try {
-            traders.add(Trader.connect(journal, receiver -> connector.apply(options, receiver)));
-        } catch (ExecutionException | TimeoutException | IllegalStateException e) {
-            throw new ClusterException("cannot open a client session: clientId=" + options.clientId() + ", " + e, e);
-        }
-    }
-
-    private OrderEntry onSharedThread(ClientOptions options, OrderEntry.Receiver receiver) {
-        return new GroupEntry(options, threads, receiver);
     }
 
     private ClientProcess inSeparateProcess(ClientOptions options, OrderEntry.Receiver receiver) {
-        ClientProcess process =
-                new ClientProcess(options, directory.resolve("client-" + options.clientId() + ".log"), receiver);
-        killable = process;
-        return process;
+        killable = new ClientProcess(options, directory.resolve("client-" + options.clientId() + ".log"), receiver);
+        return killable;
     }
 
     /** The process of the first client, if it runs in a separate one. */

@@ -1,6 +1,7 @@
 package io.dsfm.demo;
 
 import static io.dsfm.ratis.bench.OptionCheck.require;
+import static io.dsfm.ratis.bench.OptionCheck.requireRange;
 
 import io.dsfm.demo.fault.FaultKind;
 import io.dsfm.ratis.config.NodeConfig.Release;
@@ -55,7 +56,7 @@ record DemoOptions(
 
     DemoOptions {
         variants = variants.stream().map(List::copyOf).toList();
-        require(orders == null || orders >= 1 && orders <= MAX_ORDERS, "--orders", orders, "1 to 10000000");
+        requireRange("--orders", count(orders), 1, MAX_ORDERS);
         require(
                 rate >= 0 && rate <= MAX_RATE,
                 "--rate",
@@ -76,10 +77,10 @@ record DemoOptions(
                 "--resting",
                 resting,
                 "no more than --orders=" + count(orders) + ", which includes the resting orders");
-        require(clients >= 1 && clients <= MAX_CLIENTS, "--clients", clients, "1 to 1024");
-        require(clientKills >= 0 && clientKills <= MAX_KILLS, "--client-kills", clientKills, "0 to 1000");
-        require(kills >= 0 && kills <= MAX_KILLS, "--kills", kills, "0 to 1000");
-        require(ratisKills >= 0 && ratisKills <= MAX_KILLS, "--ratis-kills", ratisKills, "0 to 1000");
+        requireRange("--clients", clients, 1, MAX_CLIENTS);
+        requireRange("--client-kills", clientKills, 0, MAX_KILLS);
+        requireRange("--kills", kills, 0, MAX_KILLS);
+        requireRange("--ratis-kills", ratisKills, 0, MAX_KILLS);
         require(
                 ratisKills == 0 || variants.size() >= MIN_NODES_TO_KILL,
                 "--ratis-kills",
@@ -101,7 +102,7 @@ record DemoOptions(
      * @param known the variants on the class path
      */
     static List<List<String>> variants(int nodes, List<String> given, Set<String> known) {
-        require(nodes >= 1 && nodes <= MAX_NODES, "--nodes", nodes, "1 to 9");
+        requireRange("--nodes", nodes, 1, MAX_NODES);
         require(
                 given.size() <= nodes,
                 "--variants",

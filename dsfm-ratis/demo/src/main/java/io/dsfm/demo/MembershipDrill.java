@@ -1,6 +1,7 @@
 package io.dsfm.demo;
 
 import io.dsfm.demo.fault.Fault;
+import io.dsfm.demo.fault.FaultInjector;
 import io.dsfm.demo.fault.FaultKind;
 import io.dsfm.demo.report.DemoReport;
 import io.dsfm.ratis.cli.CommandException;
@@ -11,7 +12,6 @@ import io.dsfm.ratis.config.NodeConfig.Timeouts;
 import io.dsfm.ratis.harness.load.Interval;
 import io.dsfm.ratis.harness.load.LatencyRecorder;
 import io.dsfm.ratis.harness.report.Numbers;
-import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import java.io.IOException;
 import java.util.List;
@@ -39,13 +39,8 @@ final class MembershipDrill extends Scenario {
 
     static DemoReport run(DemoContext context) throws IOException, InterruptedException, CommandException {
         MembershipDrill drill = new MembershipDrill();
-        return context.run(
-                "group",
-                drill,
-                DemoFlow.until(
-                        drill::isOver,
-                        context.options().seed(),
-                        context.options().count()));
+        DemoOptions options = context.options();
+        return context.run("group", drill, DemoFlow.until(drill::isOver, options.seed(), options.count()));
     }
 
     @Override
@@ -80,19 +75,12 @@ final class MembershipDrill extends Scenario {
                 .status()
                 .map(Status::getReleasedSequence)
                 .orElse(0L);
-        if (!await(() -> leader.status().map(MembershipDrill::executed).orElse(0L) >= target)) {
+        if (!await(() -> leader.status().map(FaultInjector::executed).orElse(0L) >= target)) {
             throw new ClusterException(
                     "a restarted node did not catch up: node=" + leader.id() + "\n" + leader.logTail());
         }
         event(leader.id() + " has restarted and caught up");
         return new Kill(leader.id(), atNanos, System.nanoTime() - atNanos);
-    }
-
-    private static long executed(Status status) {
-        return status.getInstancesList().stream()
-                .mapToLong(InstanceStatus::getSequence)
-                .min()
-                .orElse(0);
     }
 
     private static String members(LocalCluster cluster) {

@@ -64,18 +64,17 @@ final class ReportData {
 
     static Timeline timeline(List<Interval> intervals) {
         long millis = TimeUnit.NANOSECONDS.toMillis(LatencyRecorder.INTERVAL_NANOS);
-        return new Timeline(
-                millis,
-                intervals.stream()
-                        .map(interval -> interval.due() == 0
-                                ? new TimelinePoint(seconds(interval, millis), interval.answered(), null, null, null)
-                                : new TimelinePoint(
-                                        seconds(interval, millis),
-                                        interval.answered(),
-                                        micros(interval.p50Nanos()),
-                                        micros(interval.p99Nanos()),
-                                        micros(interval.maxNanos())))
-                        .toList());
+        List<TimelinePoint> points = new ArrayList<>();
+        for (Interval each : intervals) {
+            boolean isIdle = each.due() == 0;
+            points.add(new TimelinePoint(
+                    Numbers.rounded(each.number() * millis / 1e3),
+                    each.answered(),
+                    isIdle ? null : micros(each.p50Nanos()),
+                    isIdle ? null : micros(each.p99Nanos()),
+                    isIdle ? null : micros(each.maxNanos())));
+        }
+        return new Timeline(millis, points);
     }
 
     static List<FaultLine> faults(List<Fault> faults, long loadStartNanos) {
@@ -121,10 +120,6 @@ final class ReportData {
 
     private static long metric(Status status, String name) {
         return Math.round(status.getMetricsOrThrow(name));
-    }
-
-    private static double seconds(Interval interval, long lengthMillis) {
-        return Numbers.rounded(interval.number() * lengthMillis / 1_000.0);
     }
 
     private static long micros(long nanos) {

@@ -9,6 +9,7 @@ import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.harness.load.LatencyRecorder;
+import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.thread.Daemons;
@@ -20,7 +21,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -138,14 +138,7 @@ class Scenario implements Gate, AutoCloseable {
 
     /** Polls a condition for up to {@link #TIMEOUT}, and returns whether it became true. */
     static boolean await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
-        return true;
+        return Polling.until(TIMEOUT, POLL_MILLIS, condition::getAsBoolean);
     }
 
     @Override

@@ -11,18 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The directory for a run's files: the one given with {@code --keep}, or a temporary one that is deleted if the run
  * passes.
- *
- * <p>Threading: one thread.
  */
-final class WorkDirectory {
-
-    private final Path directory;
-    private final boolean temporary;
-
-    private WorkDirectory(Path directory, boolean temporary) {
-        this.directory = directory;
-        this.temporary = temporary;
-    }
+record WorkDirectory(Path directory, boolean temporary) {
 
     /**
      * Creates the directory.
@@ -39,10 +29,6 @@ final class WorkDirectory {
                     "invalid value: --keep=" + keep + ", accepted: a new or empty directory");
         }
         return new WorkDirectory(Directories.create(keep), false);
-    }
-
-    Path directory() {
-        return directory;
     }
 
     /** Deletes the directory if it is temporary. */

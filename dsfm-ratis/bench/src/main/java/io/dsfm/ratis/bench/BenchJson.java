@@ -22,11 +22,10 @@ final class BenchJson {
 
     private BenchJson() {}
 
-    static String format(BenchReport report) {
-        return ReportFiles.json(run(report));
-    }
-
     static String format(List<BenchReport> reports) {
+        if (reports.size() == 1) {
+            return ReportFiles.json(run(reports.get(0)));
+        }
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("version", VERSION);
         json.put("runs", reports.stream().map(BenchJson::run).toList());

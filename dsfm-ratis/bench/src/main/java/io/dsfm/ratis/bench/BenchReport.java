@@ -68,12 +68,12 @@ public record BenchReport(
 
     /** Renders this run as JSON. */
     public String json() {
-        return BenchJson.format(this);
+        return json(List.of(this));
     }
 
     /** Renders one or more runs as JSON. */
     public static String json(List<BenchReport> reports) {
-        return reports.size() == 1 ? reports.get(0).json() : BenchJson.format(reports);
+        return BenchJson.format(reports);
     }
 
     /** Renders one or more runs as a self-contained HTML page with plots. */

@@ -3,6 +3,7 @@ package io.dsfm.ratis.bench;
 import io.dsfm.ratis.harness.load.Load;
 import io.dsfm.ratis.harness.load.Measurement;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -38,40 +39,34 @@ record Column(Load load, List<Round> group, List<Round> plain) {
 
     /** Merges the rounds of one system. */
     static Round together(List<Round> rounds) {
+        List<Measurement> parts = rounds.stream().map(Round::measurement).toList();
+        List<Usage> usages = rounds.stream().map(Round::usage).toList();
         Histogram latencies = new Histogram(3);
-        double seconds = 0;
-        long due = 0;
-        long sent = 0;
-        long inTime = 0;
-        long failed = 0;
-        long unanswered = 0;
-        Usage usage = new Usage(0, 0, 0, 0, 0);
-        for (Round round : rounds) {
-            Measurement one = round.measurement();
-            latencies.add(one.latencies());
-            seconds += one.seconds();
-            due += one.due();
-            sent += one.sent();
-            inTime += one.inTime();
-            failed += one.failed();
-            unanswered += one.unanswered();
-            usage = sum(usage, round.usage(), rounds.size());
-        }
-        return new Round(new Measurement(latencies, seconds, due, sent, inTime, failed, unanswered), usage);
+        parts.forEach(part -> latencies.add(part.latencies()));
+        return new Round(
+                new Measurement(
+                        latencies,
+                        parts.stream().mapToDouble(Measurement::seconds).sum(),
+                        sum(parts, Measurement::due),
+                        sum(parts, Measurement::sent),
+                        sum(parts, Measurement::inTime),
+                        sum(parts, Measurement::failed),
+                        sum(parts, Measurement::unanswered)),
+                new Usage(
+                        sum(usages, Usage::elapsedNanos),
+                        sum(usages, Usage::cpuNanos),
+                        sum(usages, Usage::otherCpuNanos),
+                        sum(usages, Usage::leaderBytes),
+                        usages.stream()
+                                .mapToDouble(Usage::loadAverage)
+                                .average()
+                                .orElse(0)));
     }
 
-    private static Usage sum(Usage total, Usage more, int rounds) {
-        return new Usage(
-                total.elapsedNanos() + more.elapsedNanos(),
-                sum(total.cpuNanos(), more.cpuNanos()),
-                sum(total.otherCpuNanos(), more.otherCpuNanos()),
-                sum(total.leaderBytes(), more.leaderBytes()),
-                total.loadAverage() + more.loadAverage() / rounds);
-    }
-
-    /** Adds two values. A negative value means unknown, and makes the sum unknown. */
-    private static long sum(long total, long more) {
-        return total < 0 || more < 0 ? Math.min(total, more) : total + more;
+    /** A negative value means unknown, and makes the sum unknown. */
+    private static <T> long sum(List<T> parts, ToLongFunction<T> value) {
+        var values = parts.stream().mapToLong(value).summaryStatistics();
+        return values.getMin() < 0 ? values.getMin() : values.getSum();
     }
 
     /** Whether a system sustained the load in every round. */

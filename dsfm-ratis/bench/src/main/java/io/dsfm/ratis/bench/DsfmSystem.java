@@ -19,6 +19,7 @@ import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.config.SizeText;
+import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.raft.Durability;
@@ -35,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 
 /** A DSFM group of standard nodes, used through the standard client. */
 final class DsfmSystem implements SystemUnderTest {
@@ -45,18 +47,17 @@ final class DsfmSystem implements SystemUnderTest {
     private static final int CONNECTING_MAX = 50;
 
     private final LocalCluster cluster;
-    private final List<GroupClient> clients;
+    private final List<GroupClient> clients = new ArrayList<>();
     private final ClientThreads threads = ClientThreads.of(Runtime.getRuntime().availableProcessors());
     private final boolean isProvisional;
     private final Durability durability;
     private volatile boolean isRevoked;
     private volatile boolean hasKilled;
 
-    private DsfmSystem(LocalCluster cluster, List<GroupClient> clients, boolean isProvisional, Durability durability) {
+    private DsfmSystem(LocalCluster cluster, BenchOptions options) {
         this.cluster = cluster;
-        this.clients = clients;
-        this.isProvisional = isProvisional;
-        this.durability = durability;
+        this.isProvisional = options.subject().release() == NodeConfig.Release.LOCAL;
+        this.durability = options.durability();
     }
 
     /** Starts the nodes, and waits for a leader and all client sessions. */
@@ -67,7 +68,10 @@ final class DsfmSystem implements SystemUnderTest {
         for (int i = 1; certificates != null && i <= subject.nodes(); i++) {
             tls.put("n" + i, certificates.node(GROUP, "n" + i, NodeConfig.ClientCertificates.NONE));
         }
-        ProcessOptions process = process(HEAP_MEGABYTES);
+        // An out-of-process instance gets the same JIT flags and heap size as the nodes.
+        List<String> flags = new ArrayList<>(NodeCommandLine.compilerFlags());
+        flags.add("-Xmx" + HEAP_MEGABYTES + "m");
+        ProcessOptions process = ProcessOptions.of(flags.toArray(String[]::new));
         LocalCluster cluster =
                 LocalCluster.start(ClusterOptions.of(subject.application(), directory, subject.variantNames())
                         .withConfiguration(config -> config.with(subject.release())
@@ -78,19 +82,16 @@ final class DsfmSystem implements SystemUnderTest {
                                 + options.durability().label()))
                         .withHeapMegabytes(HEAP_MEGABYTES)
                         .withStartTimeout(START_TIMEOUT));
-        DsfmSystem started = new DsfmSystem(
-                cluster, new ArrayList<>(), subject.release() == NodeConfig.Release.LOCAL, options.durability());
+        DsfmSystem started = new DsfmSystem(cluster, options);
         try {
             cluster.awaitLeader(START_TIMEOUT);
             started.requireDurability(START_TIMEOUT);
             for (int i = 0; i < subject.clients(); i++) {
-                started.clients.add(started.threads.connect(new ClientOptions(
-                                cluster.clientAddresses(),
-                                GROUP,
-                                SystemUnderTest.clientId(i),
-                                MAX_IN_FLIGHT,
-                                Workload.REQUEST_TIMEOUT)
-                        .with(cluster.nodes().get(0).tls())));
+                long id = SystemUnderTest.clientId(i);
+                var client = new ClientOptions(
+                        cluster.clientAddresses(), GROUP, id, MAX_IN_FLIGHT, Workload.REQUEST_TIMEOUT);
+                started.clients.add(started.threads.connect(
+                        client.with(cluster.nodes().get(0).tls())));
                 if ((i + 1) % CONNECTING_MAX == 0) {
                     started.awaitSessions();
                 }
@@ -111,13 +112,6 @@ final class DsfmSystem implements SystemUnderTest {
             throw new BenchException(
                     "a client could not open a session: clients=" + clients.size() + ", " + e.getCause(), e);
         }
-    }
-
-    /** Gives an out-of-process instance the same JIT flags and heap size as the nodes. */
-    private static ProcessOptions process(int heapMegabytes) {
-        List<String> flags = new ArrayList<>(NodeCommandLine.compilerFlags());
-        flags.add("-Xmx" + heapMegabytes + "m");
-        return ProcessOptions.of(flags.toArray(String[]::new));
     }
 
     /** Reads the node's fsync metric, retrying while a busy node does not respond. */
@@ -255,13 +249,10 @@ final class DsfmSystem implements SystemUnderTest {
                 .status()
                 .map(Status::getCommitIndex)
                 .orElse(0L);
-        long deadlineNanos = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
-        while (node.status().map(Status::getAppliedIndex).orElse(-1L) < target) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new BenchException(
-                        "a restarted node did not catch up: node=" + node.id() + ", log=" + node.logFile());
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        LongSupplier applied = () -> node.status().map(Status::getAppliedIndex).orElse(-1L);
+        if (!Polling.until(RECOVERY_TIMEOUT, POLL_MILLIS, () -> applied.getAsLong() >= target)) {
+            throw new BenchException(
+                    "a restarted node did not catch up: node=" + node.id() + ", log=" + node.logFile());
         }
     }
 

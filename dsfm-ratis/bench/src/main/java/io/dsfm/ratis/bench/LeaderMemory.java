@@ -9,6 +9,7 @@ import java.util.Arrays;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +23,7 @@ final class LeaderMemory implements AutoCloseable {
     /** Returned if the JVM cannot be queried. */
     static final long UNKNOWN = -1;
 
-    private static final long NONE = -1;
-
-    private long process = NONE;
+    private long process;
     private @Nullable JMXConnector connector;
     private @Nullable ThreadMXBean threads;
 
@@ -48,9 +47,8 @@ final class LeaderMemory implements AutoCloseable {
 
     @SuppressWarnings("BanJNDI") // connects only to a child process
     private ThreadMXBean connected(long processId) throws IOException, AttachNotSupportedException {
-        ThreadMXBean present = threads;
-        if (present != null && process == processId) {
-            return present;
+        if (threads != null && process == processId) {
+            return threads;
         }
         close();
         VirtualMachine machine = VirtualMachine.attach(Long.toString(processId));
@@ -60,27 +58,17 @@ final class LeaderMemory implements AutoCloseable {
         } finally {
             machine.detach();
         }
-        JMXConnector opened = JMXConnectorFactory.connect(new JMXServiceURL(address));
-        connector = opened;
-        ThreadMXBean fresh = ManagementFactory.newPlatformMXBeanProxy(
-                opened.getMBeanServerConnection(), ManagementFactory.THREAD_MXBEAN_NAME, ThreadMXBean.class);
-        threads = fresh;
+        connector = JMXConnectorFactory.connect(new JMXServiceURL(address));
+        threads = ManagementFactory.newPlatformMXBeanProxy(
+                connector.getMBeanServerConnection(), ManagementFactory.THREAD_MXBEAN_NAME, ThreadMXBean.class);
         process = processId;
-        return fresh;
+        return threads;
     }
 
     @Override
     public void close() {
-        JMXConnector open = connector;
+        CloseHelper.quietClose(connector); // fails if the JVM has already exited
         connector = null;
         threads = null;
-        process = NONE;
-        if (open != null) {
-            try {
-                open.close();
-            } catch (IOException e) {
-                // The JVM has already exited.
-            }
-        }
     }
 }

@@ -14,7 +14,7 @@ public final class OptionCheck {
         }
     }
 
-    static void requireRange(String name, int value, int min, int max) {
+    public static void requireRange(String name, long value, long min, long max) {
         require(value >= min && value <= max, name, value, min + " to " + max);
     }
 }

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.bench;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.raft.server.RatisSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -58,12 +57,9 @@ public final class PlainClient implements AutoCloseable {
 
     /** Connects to a server's group in the mode that suits the transport. */
     static PlainClient connect(NodeConfig server, PlainTransport transport, int blockingThreads) {
-        Supplier<RaftClient.Builder> builders = () -> RaftClient.newBuilder()
-                .setRaftGroup(RatisSettings.group(server))
-                .setProperties(PlainSettings.client(transport))
-                .setParameters(PlainSettings.tls(server));
         boolean isBlocking = transport == PlainTransport.NETTY;
-        return new PlainClient(builders, isBlocking ? blockingThreads : 1, isBlocking);
+        return new PlainClient(
+                () -> PlainSettings.client(server, transport), isBlocking ? blockingThreads : 1, isBlocking);
     }
 
     /** Sends a request. The future also fails if the reply reports a failure. */

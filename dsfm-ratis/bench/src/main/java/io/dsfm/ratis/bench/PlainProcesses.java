@@ -8,6 +8,7 @@ import io.dsfm.ratis.cluster.NodeCommandLine;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigWriter;
+import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.process.SupervisedProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -17,7 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 
 /**
@@ -107,16 +108,12 @@ final class PlainProcesses implements AutoCloseable {
         }
     }
 
-    /** Waits until every server accepts connections. */
-    void awaitListening(Duration timeout) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (!areListening()) {
+    /** Returns whether the condition held before the timeout. Throws if a server exits meanwhile. */
+    boolean await(Duration timeout, BooleanSupplier condition) throws InterruptedException {
+        return Polling.until(timeout, POLL_MILLIS, () -> {
             requireAlive();
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new BenchException("the plain Ratis servers did not start in time: timeout=" + timeout);
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-        }
+            return condition.getAsBoolean();
+        });
     }
 
     private SupervisedProcess launch(NodeConfig config, StartupOption startup) throws IOException {
@@ -143,8 +140,7 @@ final class PlainProcesses implements AutoCloseable {
         return processes.stream().map(SupervisedProcess::pid).toList();
     }
 
-    /** Throws if any server has exited. */
-    void requireAlive() {
+    private void requireAlive() {
         for (int i = 0; i < processes.size(); i++) {
             if (!processes.get(i).isAlive()) {
                 throw new BenchException("a plain Ratis server exited: node="
@@ -154,7 +150,7 @@ final class PlainProcesses implements AutoCloseable {
         }
     }
 
-    private boolean areListening() {
+    boolean areListening() {
         for (NodeConfig config : configs) {
             HostPort address = config.self().raftAddress();
             try (Socket socket = new Socket()) {

@@ -4,7 +4,9 @@ import static io.dsfm.ratis.bench.BenchOptions.START_TIMEOUT;
 
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.raft.Durability;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,16 +18,23 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.agrona.CloseHelper;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.GroupInfoReply;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.VersionInfo;
+import org.jspecify.annotations.Nullable;
 
 /** The baseline: Apache Ratis servers that execute each input at commit, used through the Ratis client. */
 final class PlainRatisSystem implements SystemUnderTest {
 
     private static final long POLL_MILLIS = 100;
+    private static final long LEADER_POLL_MILLIS = 20;
     private static final int CLIENT_ID_BYTES = 8;
     /** The total number of blocking client threads, if the transport needs them. */
     private static final int CLIENT_THREADS = 16;
@@ -33,18 +42,23 @@ final class PlainRatisSystem implements SystemUnderTest {
     private final BenchOptions options;
     private final PlainProcesses servers;
     private final List<PlainClient> clients = new ArrayList<>();
-    private final PlainObserver observer;
+    /** Asks individual servers for their role and commit index. */
+    private final RaftClient observer;
+
     private long submitted;
 
     private PlainRatisSystem(BenchOptions options, PlainProcesses servers) {
         this.options = options;
         this.servers = servers;
         PlainTransport transport = options.baseline().transport();
+        NodeConfig first = servers.configs().get(0);
         int count = options.subject().clients();
         for (int i = 0; i < count; i++) {
-            clients.add(PlainClient.connect(servers.configs().get(0), transport, Math.max(1, CLIENT_THREADS / count)));
+            clients.add(PlainClient.connect(first, transport, Math.max(1, CLIENT_THREADS / count)));
         }
-        this.observer = PlainObserver.of(servers.configs(), transport);
+        this.observer = PlainSettings.client(first, transport)
+                .setRetryPolicy(RetryPolicies.noRetry())
+                .build();
     }
 
     /** Starts the servers with default options, for the demo's comparisons. */
@@ -68,25 +82,17 @@ final class PlainRatisSystem implements SystemUnderTest {
     private void awaitService() throws InterruptedException {
         long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         // Until the ports are open, the Ratis client would log every attempt, over Netty with a stack trace.
-        servers.awaitListening(START_TIMEOUT);
-        CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> clients.forEach(PlainClient::awaitLeader));
-        while (true) {
-            requireTime(deadline);
-            try {
-                answered.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
-                return;
-            } catch (ExecutionException e) {
-                throw new BenchException("the plain Ratis servers rejected the first request: " + e.getCause(), e);
-            } catch (TimeoutException e) {
-                // No leader yet; retry until the deadline.
-            }
+        if (!servers.await(START_TIMEOUT, servers::areListening)) {
+            throw new BenchException("the plain Ratis servers did not start in time: timeout=" + START_TIMEOUT);
         }
-    }
-
-    private void requireTime(long deadline) {
-        servers.requireAlive();
-        if (System.nanoTime() - deadline > 0) {
+        CompletableFuture<Void> answered = CompletableFuture.runAsync(() -> clients.forEach(PlainClient::awaitLeader));
+        if (!servers.await(Duration.ofNanos(deadline - System.nanoTime()), answered::isDone)) {
             throw new BenchException("timed out waiting for a plain Ratis leader: timeout=" + START_TIMEOUT);
+        }
+        try {
+            answered.get();
+        } catch (ExecutionException e) {
+            throw new BenchException("the plain Ratis servers rejected the first request: " + e.getCause(), e);
         }
     }
 
@@ -107,12 +113,9 @@ final class PlainRatisSystem implements SystemUnderTest {
                 "client",
                 (clients.size() == 1 ? "" : clients.size() + " times ")
                         + clients.get(0).description());
-        settings.put(
-                "variants",
-                servers.configs().stream()
-                        .map(server -> server.variants().get(0))
-                        .toList()
-                        .toString());
+        var variants =
+                servers.configs().stream().map(server -> server.variants().get(0));
+        settings.put("variants", variants.toList().toString());
         settings.put("execution", "at commit, on the apply thread");
         settings.put("settings", options.baseline().settings().name().toLowerCase(Locale.ROOT));
         settings.putAll(PlainSettings.describe(options.baseline()
@@ -144,7 +147,17 @@ final class PlainRatisSystem implements SystemUnderTest {
 
     @Override
     public int awaitLeader() throws InterruptedException {
-        return observer.awaitLeader(RECOVERY_TIMEOUT.toNanos());
+        long deadlineNanos = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+        while (System.nanoTime() - deadlineNanos < 0) {
+            for (int node = 0; node < options.subject().nodes(); node++) {
+                GroupInfoReply info = ask(node);
+                if (info != null && info.getRoleInfoProto().hasLeaderInfo()) {
+                    return node;
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(LEADER_POLL_MILLIS);
+        }
+        throw new BenchException("timed out waiting for a plain Ratis leader");
     }
 
     @Override
@@ -155,20 +168,39 @@ final class PlainRatisSystem implements SystemUnderTest {
     @Override
     public void restart(int server) throws InterruptedException {
         servers.restart(server);
-        long target = observer.commitIndex(awaitLeader());
-        long deadlineNanos = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
-        while (observer.commitIndex(server) < target) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new BenchException("a restarted plain Ratis server did not catch up: node="
-                        + servers.configs().get(server).node());
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        long target = commitIndex(awaitLeader());
+        if (!Polling.until(RECOVERY_TIMEOUT, POLL_MILLIS, () -> commitIndex(server) >= target)) {
+            throw new BenchException("a restarted plain Ratis server did not catch up: node="
+                    + servers.configs().get(server).node());
+        }
+    }
+
+    /** The commit index that a server reports for itself, or -1 if it does not respond. */
+    private long commitIndex(int node) {
+        GroupInfoReply info = ask(node);
+        if (info == null) {
+            return -1;
+        }
+        String id = servers.configs().get(node).node();
+        return info.getCommitInfos().stream()
+                .filter(commit -> commit.getServer().getId().toStringUtf8().equals(id))
+                .mapToLong(CommitInfoProto::getCommitIndex)
+                .findFirst()
+                .orElse(-1);
+    }
+
+    private @Nullable GroupInfoReply ask(int node) {
+        RaftPeerId id = RaftPeerId.valueOf(servers.configs().get(node).node());
+        try {
+            return observer.getGroupManagementApi(id).info(observer.getGroupId());
+        } catch (IOException | RuntimeException e) {
+            return null; // the server is down or starting; gRPC reports that with unchecked exceptions
         }
     }
 
     @Override
     public void close() {
-        observer.close();
+        CloseHelper.quietClose(observer);
         clients.forEach(PlainClient::close);
         servers.close();
     }

@@ -36,9 +36,7 @@ final class PlainResult implements Outputs {
 
     @Override
     public void event(int type, byte[] bytes, int offset, int length) {
-        byte[] header = new byte[8];
-        ByteBuffer.wrap(header).putInt(type).putInt(length);
-        eventBytes.write(header, 0, header.length);
+        eventBytes.writeBytes(ByteBuffer.allocate(8).putInt(type).putInt(length).array());
         eventBytes.write(bytes, offset, length);
         events++;
     }

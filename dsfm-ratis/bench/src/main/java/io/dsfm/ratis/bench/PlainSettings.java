@@ -13,13 +13,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.ratis.RaftConfigKeys;
+import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.netty.NettyConfigKeys;
+import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.util.TimeDuration;
 
 /** The settings of the plain Ratis servers. Durability is configured separately. */
@@ -38,14 +41,10 @@ public enum PlainSettings {
 
     private static Map<String, Object> reported() {
         Map<String, Object> keys = new LinkedHashMap<>();
-        keys.put(
-                RaftServerConfigKeys.Log.Appender.WAIT_TIME_MIN_KEY,
-                RaftServerConfigKeys.Log.Appender.WAIT_TIME_MIN_DEFAULT);
-        keys.put(
-                RaftServerConfigKeys.Log.LOG_METADATA_ENABLED_KEY,
-                RaftServerConfigKeys.Log.LOG_METADATA_ENABLED_DEFAULT);
-        keys.put(RaftServerConfigKeys.Log.UNSAFE_FLUSH_ENABLED_KEY, false);
-        keys.put(RaftServerConfigKeys.Log.ASYNC_FLUSH_ENABLED_KEY, false);
+        keys.put(Log.Appender.WAIT_TIME_MIN_KEY, Log.Appender.WAIT_TIME_MIN_DEFAULT);
+        keys.put(Log.LOG_METADATA_ENABLED_KEY, Log.LOG_METADATA_ENABLED_DEFAULT);
+        keys.put(Log.UNSAFE_FLUSH_ENABLED_KEY, false);
+        keys.put(Log.ASYNC_FLUSH_ENABLED_KEY, false);
         keys.put(RaftServerConfigKeys.Rpc.TIMEOUT_MIN_KEY, RaftServerConfigKeys.Rpc.TIMEOUT_MIN_DEFAULT);
         keys.put(RaftServerConfigKeys.Rpc.TIMEOUT_MAX_KEY, RaftServerConfigKeys.Rpc.TIMEOUT_MAX_DEFAULT);
         return keys;
@@ -57,7 +56,7 @@ public enum PlainSettings {
         RatisSettings.setDurability(properties, durability);
         RaftServerConfigKeys.setStorageDir(properties, List.of(storage.toFile()));
         HostPort address = config.self().raftAddress();
-        RaftConfigKeys.Rpc.setType(properties, transport.type());
+        RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.valueOf(transport.name()));
         GrpcConfigKeys.Server.setHost(properties, address.host());
         GrpcConfigKeys.Server.setPort(properties, address.port());
         NettyConfigKeys.Server.setHost(properties, address.host());
@@ -70,13 +69,16 @@ public enum PlainSettings {
         return properties;
     }
 
-    /** The client's properties, which do not depend on the server settings. */
-    static RaftProperties client(PlainTransport transport) {
+    /** A client of the server's group. Its properties do not depend on the server settings. */
+    static RaftClient.Builder client(NodeConfig server, PlainTransport transport) {
         RaftProperties properties = new RaftProperties();
-        RaftConfigKeys.Rpc.setType(properties, transport.type());
+        RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.valueOf(transport.name()));
         RaftClientConfigKeys.Async.setOutstandingRequestsMax(properties, SystemUnderTest.MAX_IN_FLIGHT);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
-        return properties;
+        return RaftClient.newBuilder()
+                .setRaftGroup(RatisSettings.group(server))
+                .setProperties(properties)
+                .setParameters(tls(server));
     }
 
     /** Mutual TLS for gRPC, if the configuration has TLS. Clients use a server's certificate. */

@@ -3,6 +3,7 @@ package io.dsfm.ratis.bench;
 import io.dsfm.ratis.harness.report.Numbers;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 
 /**
  * A figure of DSFM divided by the same figure of plain Ratis. Adjacent rounds are paired, so that background load on
@@ -23,26 +24,20 @@ record Ratio(List<Double> pairs) {
 
     /** The median, or NaN if no pair has a ratio. */
     double median() {
-        return Numbers.median(sorted());
+        return Numbers.median(known().sorted().toArray());
     }
 
     /** The smallest ratio, or NaN if there is none. */
     double least() {
-        double[] sorted = sorted();
-        return sorted.length == 0 ? Double.NaN : sorted[0];
+        return known().min().orElse(Double.NaN);
     }
 
     /** The largest ratio, or NaN if there is none. */
     double most() {
-        double[] sorted = sorted();
-        return sorted.length == 0 ? Double.NaN : sorted[sorted.length - 1];
+        return known().max().orElse(Double.NaN);
     }
 
-    private double[] sorted() {
-        return pairs.stream()
-                .mapToDouble(Double::doubleValue)
-                .filter(value -> !Double.isNaN(value))
-                .sorted()
-                .toArray();
+    private DoubleStream known() {
+        return pairs.stream().mapToDouble(Double::doubleValue).filter(value -> !Double.isNaN(value));
     }
 }

@@ -1,12 +1,10 @@
 package io.dsfm.ratis.bench;
 
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Runs that share a release level, durability and plain Ratis settings. The runs that differ from the first in only one
@@ -16,24 +14,14 @@ import java.util.stream.Stream;
  */
 record Sweep(List<BenchReport> reports) {
 
-    private record Kind(Object release, Object durability, Object plainSettings) {}
-
-    /** Groups runs into sweeps. */
-    static Collection<Sweep> of(List<BenchReport> reports) {
-        Map<Kind, Sweep> sweeps = new LinkedHashMap<>();
-        for (BenchReport report : reports) {
-            BenchOptions options = report.options();
-            Kind kind = new Kind(
-                    options.subject().release(),
-                    options.durability(),
-                    options.baseline().settings());
-            sweeps.merge(kind, new Sweep(List.of(report)), Sweep::and);
-        }
-        return sweeps.values();
+    static List<Sweep> of(List<BenchReport> reports) {
+        var byKind = reports.stream()
+                .collect(Collectors.groupingBy(run -> kind(run.options()), LinkedHashMap::new, Collectors.toList()));
+        return byKind.values().stream().map(Sweep::new).toList();
     }
 
-    private Sweep and(Sweep more) {
-        return new Sweep(Stream.concat(reports.stream(), more.reports.stream()).toList());
+    private static List<Object> kind(BenchOptions run) {
+        return List.of(run.subject().release(), run.durability(), run.baseline().settings());
     }
 
     /** The run that the others are compared with. */

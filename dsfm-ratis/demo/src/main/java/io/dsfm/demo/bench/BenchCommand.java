@@ -19,6 +19,7 @@ import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.config.SizeText;
 import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
+import io.dsfm.statemachine.testkit.SeededRandom;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -59,6 +61,9 @@ final class BenchCommand implements Callable<Integer> {
 
     private static final String SATURATION = "saturation";
     private static final String NODE_DEFAULT = " (default: the node's default).";
+
+    /** The result check retains every input until the end of a round, so distinct large inputs would take gigabytes. */
+    private static final int DISTINCT_INPUTS = 61;
 
     @Spec
     private CommandSpec spec;
@@ -294,7 +299,12 @@ final class BenchCommand implements Callable<Integer> {
     private InputFlow flow(Subject subject, int client) {
         long own = seed + client;
         if (subject.payloadBytes() != Subject.OWN_SIZES) {
-            return new Payloads(own, subject.payloadBytes());
+            SeededRandom random = new SeededRandom(own);
+            List<byte[]> inputs = Stream.generate(() -> random.bytes(subject.payloadBytes()))
+                    .limit(DISTINCT_INPUTS)
+                    .toList();
+            int[] sent = new int[1];
+            return () -> inputs.get(Math.floorMod(sent[0]++, DISTINCT_INPUTS));
         }
         GeneratedFlow orders = new GeneratedFlow(own, Long.MAX_VALUE);
         return () -> Objects.requireNonNull(orders.next());

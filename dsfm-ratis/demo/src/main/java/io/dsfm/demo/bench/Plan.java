@@ -8,8 +8,10 @@ import io.dsfm.ratis.bench.OptionCheck;
 import io.dsfm.ratis.bench.Schedule;
 import io.dsfm.ratis.bench.Subject;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.raft.Durability;
 import io.dsfm.sample.matching.MatchingApplication;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,12 +43,6 @@ record Plan(
     /** The batching limits to try, as in {@link EntryBounds}. An empty list selects the node's default. */
     record Entries(List<Integer> inFlight, List<Integer> inputs, List<Integer> sizes) {
 
-        private void requireOnce() {
-            Plan.requireOnce("entries-in-flight", inFlight);
-            Plan.requireOnce("entry-inputs", inputs);
-            Plan.requireOnce("entry-bytes", sizes);
-        }
-
         /** The bounds of the base run. */
         private EntryBounds base() {
             EntryBounds defaults = EntryBounds.DEFAULT;
@@ -55,17 +51,9 @@ record Plan(
                     inputs.isEmpty() ? defaults.inputs() : inputs.get(0),
                     sizes.isEmpty() ? defaults.sizeBytes() : sizes.get(0));
         }
-
-        /** The bounds of the additional runs. */
-        private List<EntryBounds> others() {
-            List<EntryBounds> others = new ArrayList<>();
-            rest(inFlight).forEach(most -> others.add(base().withInFlight(most)));
-            rest(inputs).forEach(most -> others.add(base().withInputs(most)));
-            rest(sizes).forEach(most -> others.add(base().withSizeBytes(most)));
-            return others;
-        }
     }
 
+    private static final int INSTANCES_MAX = 3;
     private static final String ENGINE_VARIANTS = "ladder+tree";
     private static final String COUNTER_VARIANTS = "words+powers";
     private static final List<Integer> NODES_ACCEPTED = List.of(1, 3, 5);
@@ -79,7 +67,9 @@ record Plan(
         requireOnce("payload", payloads);
         requireOnce("clients", clients);
         requireOnce("nodes", nodes);
-        entries.requireOnce();
+        requireOnce("entries-in-flight", entries.inFlight);
+        requireOnce("entry-inputs", entries.inputs);
+        requireOnce("entry-bytes", entries.sizes);
         requireOnce("release", levels);
         requireOnce("durability", durabilities);
         nodes.forEach(count -> OptionCheck.require(NODES_ACCEPTED.contains(count), "nodes", count, "1, 3 or 5"));
@@ -105,7 +95,7 @@ record Plan(
         boolean isCounter = !payloads.isEmpty();
         String application = isCounter ? CounterProvider.APPLICATION : MatchingApplication.NAME;
         String defaults = isCounter ? COUNTER_VARIANTS : ENGINE_VARIANTS;
-        List<List<String>> instances = Variants.parse(application, variants == null ? defaults : variants);
+        List<List<String>> instances = instances(application, variants == null ? defaults : variants);
         requireOnce("variants", instances);
         List<Integer> sizes = isCounter ? payloads : List.of(Subject.OWN_SIZES);
         Subject base = new Subject(
@@ -121,8 +111,33 @@ record Plan(
         rest(clients).forEach(count -> subjects.add(base.withClients(count)));
         rest(instances).forEach(of -> subjects.add(base.withVariants(Collections.nCopies(nodes.get(0), of))));
         rest(nodes).forEach(count -> subjects.add(base.withVariants(Collections.nCopies(count, instances.get(0)))));
-        entries.others().forEach(bounds -> subjects.add(base.with(bounds)));
+        EntryBounds bounds = base.entries();
+        rest(entries.inFlight).forEach(most -> subjects.add(base.with(bounds.withInFlight(most))));
+        rest(entries.inputs).forEach(most -> subjects.add(base.with(bounds.withInputs(most))));
+        rest(entries.sizes).forEach(most -> subjects.add(base.with(bounds.withSizeBytes(most))));
         return subjects;
+    }
+
+    /** Parses {@code --variants} into the instances of a node for each run. */
+    private static List<List<String>> instances(String application, String text) {
+        List<String> known = Variants.all().stream()
+                .filter(provider -> provider.application().equals(application))
+                .map(StateMachineProvider::variant)
+                .distinct()
+                .sorted()
+                .toList();
+        List<List<String>> parsed = new ArrayList<>();
+        for (String one : text.split(",", -1)) {
+            List<String> instances = List.of(one.split("\\+", -1));
+            List<String> variants = instances.stream().map(Subject::variantOf).toList();
+            String accepted =
+                    "1 to " + INSTANCES_MAX + " of " + String.join(", ", known) + ", joined by '+' (the variants of "
+                            + application + "); append " + Subject.PROCESS_SUFFIX + " to run one out of process";
+            OptionCheck.require(
+                    instances.size() <= INSTANCES_MAX && known.containsAll(variants), "variants", one, accepted);
+            parsed.add(instances);
+        }
+        return parsed;
     }
 
     private static <T> List<T> rest(List<T> values) {

@@ -3,9 +3,6 @@ package io.dsfm.demo.check;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.statemachine.Outputs;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,11 +19,12 @@ public final class ResultCodec {
 
     private ResultCodec() {}
 
-    record Header(long requestNumber, long index, long sequence, long timestampNanos) {}
-
     /** Encodes a result. */
     public static byte[] encode(Result result) {
-        byte[] outputs = encodeOutputs(result);
+        OutputBytes collected = new OutputBytes();
+        collected.reply(result.reply());
+        result.events().forEach(event -> collected.event(event.type(), event.payload()));
+        byte[] outputs = collected.take();
         return ByteBuffer.allocate(HEADER_BYTES + outputs.length)
                 .putLong(result.requestNumber())
                 .putLong(result.index())
@@ -69,20 +67,8 @@ public final class ResultCodec {
         return bytes;
     }
 
-    static Header header(byte[] encoded) {
-        ByteBuffer in = ByteBuffer.wrap(encoded);
-        return new Header(in.getLong(), in.getLong(), in.getLong(), in.getLong());
-    }
-
     static byte[] outputs(byte[] encoded) {
         return Arrays.copyOfRange(encoded, HEADER_BYTES, encoded.length);
-    }
-
-    private static byte[] encodeOutputs(Result result) {
-        OutputBytes bytes = new OutputBytes();
-        bytes.reply(result.reply());
-        result.events().forEach(event -> bytes.event(event.type(), event.payload()));
-        return bytes.take();
     }
 
     /** Collects a state machine's outputs in the same encoding: the reply first, then the events. */
@@ -92,7 +78,6 @@ public final class ResultCodec {
 
         private final ByteArrayOutputStream reply = new ByteArrayOutputStream();
         private final ByteArrayOutputStream events = new ByteArrayOutputStream();
-        private final DataOutputStream eventData = new DataOutputStream(events);
         private int replyLength = NO_REPLY;
 
         @Override
@@ -106,13 +91,9 @@ public final class ResultCodec {
 
         @Override
         public void event(int type, byte[] bytes, int offset, int length) {
-            try {
-                eventData.writeInt(type);
-                eventData.writeInt(length);
-                eventData.write(bytes, offset, length);
-            } catch (IOException e) {
-                throw new UncheckedIOException("writing to memory failed", e);
-            }
+            ByteBuffer header = ByteBuffer.allocate(2 * Integer.BYTES);
+            events.writeBytes(header.putInt(type).putInt(length).array());
+            events.write(bytes, offset, length);
         }
 
         @Override

@@ -27,11 +27,6 @@ public record Verdict(
         long lastSequence,
         List<String> findings) {
 
-    /** Copies the list. */
-    public Verdict {
-        findings = List.copyOf(findings);
-    }
-
     /** Whether there are no violations. */
     public boolean clean() {
         return lost == 0 && duplicated == 0 && gaps == 0 && contradicted == 0 && reordered == 0 && reversed == 0;

@@ -1,17 +1,21 @@
 package io.dsfm.demo.check;
 
-import io.dsfm.demo.check.Findings.Kind;
-import io.dsfm.demo.check.ResultCodec.Header;
 import io.dsfm.demo.check.ResultCodec.OutputBytes;
+import io.dsfm.ratis.client.Result;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.PrimitiveIterator;
+import java.util.PriorityQueue;
 
 /**
  * Verifies a run using only the clients' journals. Each input must have exactly one result. The sequences of all
@@ -25,12 +29,31 @@ import java.util.PrimitiveIterator;
  */
 public final class Verifier {
 
+    private static final int MAX_DESCRIBED = 3;
+
+    /** The kinds of violation, as defined by {@link Verdict}. */
+    private enum Kind {
+        LOST,
+        DUPLICATED,
+        GAP,
+        CONTRADICTED,
+        REORDERED,
+        REVERSED
+    }
+
+    /** A journal's next result in the order of sequences, and the results after it. */
+    private record Head(long sequence, int client, int arrival, PrimitiveIterator.OfInt rest) {}
+
     private final List<Journal> journals;
     /** A fresh engine outside the group, which computes the expected outputs. */
     private final StateMachine model;
 
     private final OutputBytes outputs = new OutputBytes();
-    private final Findings findings = new Findings();
+    private final PriorityQueue<Head> heads =
+            new PriorityQueue<>(Comparator.comparingLong(Head::sequence).thenComparingInt(Head::client));
+    private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
+    private final Map<Kind, Integer> described = new EnumMap<>(Kind.class);
+    private final List<String> findings = new ArrayList<>();
 
     /** For each journal, which request numbers have a result. */
     private final BitSet[] answered;
@@ -38,7 +61,7 @@ public final class Verifier {
     /** For each journal, the highest request number seen so far. */
     private final long[] highestRequest;
 
-    private Header previous = new Header(0, 0, 0, 0);
+    private Result previous = new Result(0, 0, 0, 0, new byte[0], List.of());
 
     private record Context(long index, long sequence, long timestampNanos, long clientId) implements InputContext {}
 
@@ -65,93 +88,86 @@ public final class Verifier {
 
     /** Visits the results of all journals in the order of their sequences. */
     private void walk() throws IOException {
-        int count = journals.size();
-        PrimitiveIterator.OfInt[] cursors = new PrimitiveIterator.OfInt[count];
-        int[] heads = new int[count];
-        for (int i = 0; i < count; i++) {
-            cursors[i] = journals.get(i).inSequence().iterator();
-            heads[i] = advance(cursors[i]);
+        for (int client = 0; client < journals.size(); client++) {
+            advance(client, journals.get(client).inSequence().iterator());
         }
-        for (int next = lowest(heads); next >= 0; next = lowest(heads)) {
-            check(next, journals.get(next).result(heads[next]));
-            heads[next] = advance(cursors[next]);
+        for (Head head = heads.poll(); head != null; head = heads.poll()) {
+            check(head.client, journals.get(head.client).result(head.arrival));
+            advance(head.client, head.rest);
         }
     }
 
-    private static int advance(PrimitiveIterator.OfInt cursor) {
-        return cursor.hasNext() ? cursor.nextInt() : -1;
-    }
-
-    private int lowest(int[] heads) {
-        int lowest = -1;
-        for (int i = 0; i < heads.length; i++) {
-            if (heads[i] >= 0 && (lowest < 0 || sequence(i, heads) < sequence(lowest, heads))) {
-                lowest = i;
-            }
+    private void advance(int client, PrimitiveIterator.OfInt arrivals) {
+        if (arrivals.hasNext()) {
+            int arrival = arrivals.nextInt();
+            heads.add(new Head(journals.get(client).sequence(arrival), client, arrival, arrivals));
         }
-        return lowest;
     }
 
-    private long sequence(int journal, int[] heads) {
-        return journals.get(journal).sequence(heads[journal]);
+    /** Counts violations that share one description, and keeps the first few descriptions of each kind. */
+    private void violation(Kind kind, long count, String text) {
+        counts.merge(kind, count, Long::sum);
+        if (described.merge(kind, 1, Integer::sum) <= MAX_DESCRIBED) {
+            findings.add(text);
+        }
     }
 
-    private void check(int client, byte[] result) throws IOException {
+    private void check(int client, byte[] encoded) throws IOException {
         Journal journal = journals.get(client);
-        Header header = ResultCodec.header(result);
-        String name = "client=" + journal.clientId() + ", request=" + header.requestNumber() + ", sequence="
-                + header.sequence();
-        boolean known = header.requestNumber() >= 1 && header.requestNumber() <= journal.submitted();
-        boolean again = known && answered[client].get((int) header.requestNumber());
-        boolean taken = header.sequence() == previous.sequence();
+        Result result = ResultCodec.decode(encoded);
+        String name = "client=" + journal.clientId() + ", request=" + result.requestNumber() + ", sequence="
+                + result.sequence();
+        boolean known = result.requestNumber() >= 1 && result.requestNumber() <= journal.submitted();
+        boolean again = known && answered[client].get((int) result.requestNumber());
+        boolean taken = result.sequence() == previous.sequence();
         if (again || taken) {
-            findings.add(Kind.DUPLICATED, 1, (again ? "a second result: " : "a second use of a sequence: ") + name);
+            violation(Kind.DUPLICATED, 1, (again ? "a second result: " : "a second use of a sequence: ") + name);
         }
         if (!known) {
-            findings.add(Kind.CONTRADICTED, 1, "a result for an input that was never submitted: " + name);
+            violation(Kind.CONTRADICTED, 1, "a result for an input that was never submitted: " + name);
         } else {
-            answered[client].set((int) header.requestNumber());
+            answered[client].set((int) result.requestNumber());
         }
-        checkOrder(client, header, name);
+        checkOrder(client, result, name);
         if (known && !taken) {
-            replay(journal, header, result, name);
+            replay(journal, result, encoded, name);
         }
-        previous = header;
+        previous = result;
     }
 
-    private void checkOrder(int client, Header header, String name) {
-        long missing = header.sequence() - previous.sequence() - 1;
+    private void checkOrder(int client, Result result, String name) {
+        long missing = result.sequence() - previous.sequence() - 1;
         if (missing > 0) {
-            findings.add(
+            violation(
                     Kind.GAP,
                     missing,
                     "no result has these sequences: from=" + (previous.sequence() + 1) + ", to="
-                            + (header.sequence() - 1));
+                            + (result.sequence() - 1));
         }
-        if (header.requestNumber() < highestRequest[client]) {
-            findings.add(
+        if (result.requestNumber() < highestRequest[client]) {
+            violation(
                     Kind.REORDERED, 1, "executed after a later input, request=" + highestRequest[client] + ": " + name);
         }
-        highestRequest[client] = Math.max(highestRequest[client], header.requestNumber());
-        if (header.index() < previous.index() || header.timestampNanos() < previous.timestampNanos()) {
-            findings.add(
+        highestRequest[client] = Math.max(highestRequest[client], result.requestNumber());
+        if (result.index() < previous.index() || result.timestampNanos() < previous.timestampNanos()) {
+            violation(
                     Kind.REVERSED,
                     1,
-                    "index or timestamp goes backwards: " + name + ", index=" + header.index() + " after "
-                            + previous.index() + ", timestampNanos=" + header.timestampNanos() + " after "
+                    "index or timestamp goes backwards: " + name + ", index=" + result.index() + " after "
+                            + previous.index() + ", timestampNanos=" + result.timestampNanos() + " after "
                             + previous.timestampNanos());
         }
     }
 
-    private void replay(Journal journal, Header header, byte[] result, String name) throws IOException {
+    private void replay(Journal journal, Result result, byte[] encoded, String name) throws IOException {
         model.execute(
-                new Context(header.index(), header.sequence(), header.timestampNanos(), journal.clientId()),
-                ByteBuffer.wrap(journal.input(header.requestNumber())).asReadOnlyBuffer(),
+                new Context(result.index(), result.sequence(), result.timestampNanos(), journal.clientId()),
+                ByteBuffer.wrap(journal.input(result.requestNumber())).asReadOnlyBuffer(),
                 outputs);
         byte[] expected = outputs.take();
-        byte[] found = ResultCodec.outputs(result);
+        byte[] found = ResultCodec.outputs(encoded);
         if (!Arrays.equals(expected, found)) {
-            findings.add(
+            violation(
                     Kind.CONTRADICTED,
                     1,
                     "the result differs from the model's: " + name + ", expected=" + hex(expected) + ", found="
@@ -173,19 +189,19 @@ public final class Verifier {
             for (int request = answered[i].nextClearBit(1);
                     request <= journal.submitted();
                     request = answered[i].nextClearBit(request + 1)) {
-                findings.add(Kind.LOST, 1, "no result: client=" + journal.clientId() + ", request=" + request);
+                violation(Kind.LOST, 1, "no result: client=" + journal.clientId() + ", request=" + request);
             }
         }
         return new Verdict(
                 submitted,
                 acknowledged,
-                findings.count(Kind.LOST),
-                findings.count(Kind.DUPLICATED),
-                findings.count(Kind.GAP),
-                findings.count(Kind.CONTRADICTED),
-                findings.count(Kind.REORDERED),
-                findings.count(Kind.REVERSED),
+                counts.getOrDefault(Kind.LOST, 0L),
+                counts.getOrDefault(Kind.DUPLICATED, 0L),
+                counts.getOrDefault(Kind.GAP, 0L),
+                counts.getOrDefault(Kind.CONTRADICTED, 0L),
+                counts.getOrDefault(Kind.REORDERED, 0L),
+                counts.getOrDefault(Kind.REVERSED, 0L),
                 previous.sequence(),
-                findings.descriptions());
+                List.copyOf(findings));
     }
 }

@@ -7,15 +7,17 @@ import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeDeath;
 import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.cluster.WarmUpMode;
+import io.dsfm.ratis.harness.process.Polling;
+import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.thread.Daemons;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -56,10 +58,8 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
 
     private final FailoverTimer failoverTimer = new FailoverTimer();
     private final ExecutorService recoverers = Executors.newCachedThreadPool(Daemons.named("demo-recovery"));
-    /** Guarded by this. */
-    private final List<Future<?>> recoveries = new ArrayList<>();
-    /** Guarded by this. */
-    private final List<Fault> faults = new ArrayList<>();
+    private final List<Future<?>> recoveries = new CopyOnWriteArrayList<>();
+    private final List<Fault> faults = new CopyOnWriteArrayList<>();
 
     /** The target of the next fault, chosen when the fault is due. */
     private @Nullable NodeProcess target;
@@ -104,7 +104,9 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
             target = leader;
             flowsSinceNanos = System.nanoTime();
             held = flowsSinceNanos - start;
-            reportPause(held);
+            if (held > MIN_REPORTED_PAUSE.toNanos()) {
+                events.accept("load paused for " + Numbers.fixed(held / 1e9, 1) + " s until all nodes had recovered");
+            }
         }
         long inFlight = submitted - answered.get();
         boolean flows = inFlight > 0 && System.nanoTime() - flowsSinceNanos > FLOWING.toNanos();
@@ -112,13 +114,6 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
             inject(leader, submitted, inFlight);
         }
         return held;
-    }
-
-    private void reportPause(long nanos) {
-        if (nanos > MIN_REPORTED_PAUSE.toNanos()) {
-            events.accept(
-                    String.format(Locale.ROOT, "load paused for %.1f s until all nodes had recovered", nanos / 1e9));
-        }
     }
 
     private void inject(NodeProcess leader, long submitted, long inFlight) {
@@ -168,7 +163,7 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
 
     /** Waits until every node that went down is back and caught up. */
     public void awaitRecovered() throws InterruptedException {
-        for (Future<?> recovery : recoveries()) {
+        for (Future<?> recovery : recoveries) {
             try {
                 recovery.get();
             } catch (ExecutionException e) {
@@ -179,7 +174,7 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
     }
 
     /** The faults from which the group has recovered so far. */
-    public synchronized List<Fault> faults() {
+    public List<Fault> faults() {
         return List.copyOf(faults);
     }
 
@@ -188,27 +183,16 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
         recoverers.shutdownNow();
     }
 
-    private synchronized List<Future<?>> recoveries() {
-        return List.copyOf(recoveries);
-    }
-
-    private synchronized void recover(Callable<?> recovery) {
+    private void recover(Callable<?> recovery) {
         recoveries.add(recoverers.submit(recovery));
-    }
-
-    private synchronized void add(Fault fault) {
-        faults.add(fault);
     }
 
     private Fault recoverTarget(
             NodeProcess node, WarmUpMode warmUp, long inFlight, long injectedNanos, Future<Long> failover)
             throws InterruptedException, ExecutionException {
         long failoverNanos = awaitFailover(failover, node);
-        events.accept(String.format(
-                Locale.ROOT,
-                "%s is serving, %.1f ms after the signal",
-                cluster.leader().map(NodeProcess::id).orElse("another node"),
-                failoverNanos / 1e6));
+        String leader = cluster.leader().map(NodeProcess::id).orElse("another node");
+        events.accept(leader + " is serving, " + Numbers.fixed(failoverNanos / 1e6, 1) + " ms after the signal");
         if (kind == FaultKind.KILL) {
             TimeUnit.NANOSECONDS.sleep(DOWN.toNanos());
             node.restart(warmUp);
@@ -221,7 +205,7 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
         events.accept(String.format(
                 Locale.ROOT, "%s is back and caught up, %.1f s after the signal", node.id(), recoveryNanos / 1e9));
         Fault fault = new Fault(kind, node.id(), inFlight, injectedNanos, failoverNanos, recoveryNanos);
-        add(fault);
+        faults.add(fault);
         return fault;
     }
 
@@ -240,21 +224,23 @@ public final class FaultInjector implements Gate, ResultListener, AutoCloseable 
      */
     private void awaitCaughtUp(NodeProcess node) throws InterruptedException {
         long target = answered.get();
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        while (node.status().map(FaultInjector::reached).orElse(0L) < target) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new ClusterException("node did not catch up: node=" + node.id() + ", sequence=" + target
-                        + ", timeout=" + TIMEOUT + "\n" + node.logTail());
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        if (!Polling.until(TIMEOUT, POLL_MILLIS, () -> reached(node) >= target)) {
+            throw new ClusterException("node did not catch up: node=" + node.id() + ", sequence=" + target
+                    + ", timeout=" + TIMEOUT + "\n" + node.logTail());
         }
     }
 
-    private static long reached(Status status) {
-        long executed = status.getInstancesList().stream()
+    private static long reached(NodeProcess node) {
+        return node.status()
+                .map(status -> Math.min(executed(status), status.getReleasedSequence()))
+                .orElse(0L);
+    }
+
+    /** The highest sequence that all of a node's instances have executed. */
+    public static long executed(Status status) {
+        return status.getInstancesList().stream()
                 .mapToLong(InstanceStatus::getSequence)
                 .min()
                 .orElse(0);
-        return Math.min(executed, status.getReleasedSequence());
     }
 }

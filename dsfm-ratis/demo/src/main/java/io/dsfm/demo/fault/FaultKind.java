@@ -3,15 +3,9 @@ package io.dsfm.demo.fault;
 /** The faults that the demo can inject into the leader. */
 public enum FaultKind {
     /** SIGKILL, followed by a restart. */
-    KILL("SIGKILL"),
+    KILL,
     /** SIGSTOP for five seconds. The node's connections stay open. */
-    STOP("SIGSTOP");
-
-    private final String signal;
-
-    FaultKind(String signal) {
-        this.signal = signal;
-    }
+    STOP;
 
     /**
      * Parses a lower-case name.
@@ -27,6 +21,6 @@ public enum FaultKind {
     }
 
     public String signal() {
-        return signal;
+        return "SIG" + name();
     }
 }

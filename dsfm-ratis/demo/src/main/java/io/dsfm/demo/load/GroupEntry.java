@@ -2,7 +2,6 @@ package io.dsfm.demo.load;
 
 import io.dsfm.demo.load.Outstanding.Input;
 import io.dsfm.ratis.client.ClientOptions;
-import io.dsfm.ratis.client.ClientThreads;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Release;
 import io.dsfm.ratis.client.Result;
@@ -36,17 +35,8 @@ public final class GroupEntry implements OrderEntry {
     /** Volatile because {@link #submit} and {@link #resume} may run on different threads. */
     private volatile @Nullable GroupClient client;
 
-    /** Creates the entry without connecting. */
-    public GroupEntry(ClientOptions options, Receiver receiver) {
-        this(options, GroupClient::connect, receiver);
-    }
-
-    /** Creates an entry whose client will run on shared threads. */
-    public GroupEntry(ClientOptions options, ClientThreads threads, Receiver receiver) {
-        this(options, threads::connect, receiver);
-    }
-
-    private GroupEntry(ClientOptions options, Function<ClientOptions, GroupClient> connect, Receiver receiver) {
+    /** Does not connect before {@link #resume}. */
+    public GroupEntry(ClientOptions options, Function<ClientOptions, GroupClient> connect, Receiver receiver) {
         this.options = options;
         this.connect = connect;
         this.receiver = receiver;
@@ -74,15 +64,13 @@ public final class GroupEntry implements OrderEntry {
         }
         Submission submission = started.submit(input, Release.GROUP);
         submission.released().thenAccept(result -> receiver.onReleased(requestNumber, result));
-        submission.settled().whenComplete((result, failure) -> onSettled(requestNumber, result, failure));
-    }
-
-    private void onSettled(long requestNumber, @Nullable Result result, @Nullable Throwable failure) {
-        if (result == null) {
-            receiver.onFailed(requestNumber, failure == null ? new IllegalStateException("no result") : failure);
-        } else {
-            receiver.onSettled(requestNumber, result);
-        }
+        submission.settled().whenComplete((result, failure) -> {
+            if (failure == null) {
+                receiver.onSettled(requestNumber, result);
+            } else {
+                receiver.onFailed(requestNumber, failure);
+            }
+        });
     }
 
     /**

@@ -76,15 +76,12 @@ public final class Trader implements OrderEntry.Receiver, AutoCloseable {
     public static Trader connect(Journal journal, Function<OrderEntry.Receiver, OrderEntry> entries)
             throws IOException, InterruptedException, ExecutionException, TimeoutException {
         Trader trader = new Trader(journal, entries);
-        boolean isReady = false;
         try {
             trader.resume(Outstanding.NONE);
-            isReady = true;
             return trader;
-        } finally {
-            if (!isReady) {
-                trader.close();
-            }
+        } catch (Throwable e) {
+            trader.close();
+            throw e;
         }
     }
 

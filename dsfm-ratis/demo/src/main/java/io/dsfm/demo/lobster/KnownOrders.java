@@ -33,19 +33,10 @@ final class KnownOrders {
         } else if (message.type() == LobsterMessage.Type.DELETED) {
             byLobsterId.remove(message.orderId());
         } else {
-            reduce(message.orderId(), message.lots());
-        }
-    }
-
-    private void reduce(long lobsterId, long lots) {
-        Known known = byLobsterId.get(lobsterId);
-        if (known == null) {
-            return;
-        }
-        if (known.leftLots > lots) {
-            byLobsterId.put(lobsterId, new Known(known.priceTicks, known.leftLots - lots));
-        } else {
-            byLobsterId.remove(lobsterId);
+            byLobsterId.computeIfPresent(message.orderId(), (id, known) -> {
+                long leftLots = known.leftLots - message.lots();
+                return leftLots > 0 ? new Known(known.priceTicks, leftLots) : null;
+            });
         }
     }
 }

@@ -112,9 +112,7 @@ final class LobsterBook {
         if (queue.isEmpty()) {
             side(order.side).remove(order.priceTicks);
         }
-        if (!order.isAnonymous()) {
-            byLobsterId.remove(order.lobsterId, order);
-        }
+        forgetId(order);
     }
 
     /** Matches an incoming order against one side, up to its limit price, and returns its unfilled lots. */
@@ -135,11 +133,7 @@ final class LobsterBook {
 
     /** The total lots at a price. */
     long lots(Side side, long priceTicks) {
-        long lots = 0;
-        for (Resting order : at(side, priceTicks)) {
-            lots += order.leftLots;
-        }
-        return lots;
+        return at(side, priceTicks).stream().mapToLong(order -> order.leftLots).sum();
     }
 
     /** The orders at a price, in time priority. */

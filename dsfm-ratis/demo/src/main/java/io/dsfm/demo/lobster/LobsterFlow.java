@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 public final class LobsterFlow implements OrderFlow, AutoCloseable {
 
     private static final String MESSAGE = "message";
-    private static final String ORDERBOOK = "orderbook";
 
     final LobsterCounts counts = new LobsterCounts();
 
@@ -67,7 +66,7 @@ public final class LobsterFlow implements OrderFlow, AutoCloseable {
         if (at < 0) {
             return Optional.empty();
         }
-        String sibling = name.substring(0, at) + ORDERBOOK + name.substring(at + MESSAGE.length());
+        String sibling = name.substring(0, at) + "orderbook" + name.substring(at + MESSAGE.length());
         return Optional.of(messageFile.resolveSibling(sibling)).filter(Files::exists);
     }
 

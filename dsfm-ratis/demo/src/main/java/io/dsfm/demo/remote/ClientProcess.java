@@ -88,12 +88,10 @@ public final class ClientProcess implements OrderEntry {
         if (incarnation != null) {
             throw new IllegalStateException("client process is already running: pid=" + pid());
         }
-        Incarnation started = new Incarnation(SupervisedProcess.startPiped(
-                new ProcessBuilder(command)
-                        .directory(log.toAbsolutePath().getParent().toFile()),
-                log));
-        incarnation = started;
-        return started.resume(outstanding);
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(log.toAbsolutePath().getParent().toFile());
+        incarnation = new Incarnation(SupervisedProcess.startPiped(builder, log));
+        return incarnation.resume(outstanding);
     }
 
     @Override
@@ -130,20 +128,18 @@ public final class ClientProcess implements OrderEntry {
     }
 
     private Incarnation running() {
-        Incarnation present = incarnation;
-        if (present == null) {
+        if (incarnation == null) {
             throw new IllegalStateException("client process is not running: log=" + log);
         }
-        return present;
+        return incarnation;
     }
 
     /** Kills the process. The group keeps the client's session. */
     @Override
     public void close() {
-        Incarnation present = incarnation;
-        if (present != null) {
+        if (incarnation != null) {
             try {
-                present.kill();
+                incarnation.kill();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (TimeoutException | IllegalStateException e) {

@@ -7,6 +7,7 @@ import io.dsfm.demo.load.Outstanding;
 import io.dsfm.demo.load.Outstanding.Input;
 import io.dsfm.demo.remote.Frame.Kind;
 import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.thread.Daemons;
@@ -14,8 +15,6 @@ import java.io.EOFException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -39,14 +38,11 @@ final class TetheredClient implements OrderEntry.Receiver {
 
     private static final int FAILED = 1;
 
-    private final InputStream in;
-    private final FramePublisher out;
+    private final FramePublisher out = new FramePublisher(new FileOutputStream(FileDescriptor.out), "frames");
     private final OrderEntry entry;
 
-    private TetheredClient(ClientOptions options, InputStream in, OutputStream out) {
-        this.in = in;
-        this.out = new FramePublisher(out, "frames");
-        this.entry = new GroupEntry(options, this);
+    private TetheredClient(ClientOptions options) {
+        this.entry = new GroupEntry(options, GroupClient::connect, this);
     }
 
     /** Encodes client options as arguments for {@link #main}. */
@@ -75,8 +71,7 @@ final class TetheredClient implements OrderEntry.Receiver {
         System.setOut(System.err); // standard output is reserved for frames
         int status = FAILED;
         try {
-            new TetheredClient(options(Arrays.asList(arguments)), System.in, new FileOutputStream(FileDescriptor.out))
-                    .run();
+            new TetheredClient(options(Arrays.asList(arguments))).run();
             status = ORPHANED;
         } catch (IOException | RuntimeException e) {
             e.printStackTrace();
@@ -87,7 +82,7 @@ final class TetheredClient implements OrderEntry.Receiver {
 
     /** Returns when standard input closes. */
     private void run() throws IOException {
-        for (Frame frame = Frame.read(in); frame != null; frame = Frame.read(in)) {
+        for (Frame frame = Frame.read(System.in); frame != null; frame = Frame.read(System.in)) {
             switch (frame.kind()) {
                 case RESUME -> resume(frame);
                 case SUBMIT -> entry.submit(frame.number(), frame.payload());
@@ -101,7 +96,7 @@ final class TetheredClient implements OrderEntry.Receiver {
         int count = ByteBuffer.wrap(frame.payload()).getInt();
         List<Input> inputs = new ArrayList<>(count);
         while (inputs.size() < count) {
-            Frame input = Frame.read(in);
+            Frame input = Frame.read(System.in);
             if (input == null) {
                 throw new EOFException("standard input closed before all outstanding inputs were received");
             }

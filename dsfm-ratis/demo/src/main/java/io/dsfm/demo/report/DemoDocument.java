@@ -11,6 +11,7 @@ import io.dsfm.demo.report.DemoReport.RunLine;
 import io.dsfm.demo.report.DemoReport.TimelinePoint;
 import io.dsfm.ratis.harness.report.Axis;
 import io.dsfm.ratis.harness.report.Block;
+import io.dsfm.ratis.harness.report.Columns;
 import io.dsfm.ratis.harness.report.Plot;
 import io.dsfm.ratis.harness.report.Report;
 import io.dsfm.ratis.harness.report.Report.Layout;
@@ -130,12 +131,9 @@ public final class DemoDocument {
     private Table checks() {
         Checks checks = report.checks();
         Table table = new Table("", ">", "");
-        check(
-                table,
-                checks.acknowledged() == checks.orders(),
-                "acknowledged",
-                count(checks.acknowledged()),
-                "of " + count(checks.orders(), "order"));
+        long answered = checks.acknowledged();
+        String total = "of " + count(checks.orders(), "order");
+        check(table, answered == checks.orders(), "acknowledged", count(answered), total);
         checkZero(table, "lost", checks.lost(), "orders without a result");
         checkZero(table, "duplicated", checks.duplicated(), "extra results for an order or sequence");
         checkZero(table, "gaps", checks.gaps(), "sequences without a result");
@@ -223,19 +221,16 @@ public final class DemoDocument {
     }
 
     private Table instances() {
-        Table table =
-                new Table("node", "variant", ">sequence", ">digest", ">first", ">later", ">median lead", ">p99 lead");
-        report.instances()
-                .forEach(line -> table.row(
-                        line.node(),
-                        line.variant(),
-                        count(line.sequence()),
-                        line.digest(),
-                        count(line.wins()),
-                        count(line.duplicates()),
-                        lead(line.leadP50Micros()),
-                        lead(line.leadP99Micros())));
-        return table;
+        return new Columns<InstanceLine>()
+                .add("node", InstanceLine::node)
+                .add("variant", InstanceLine::variant)
+                .add(">sequence", line -> count(line.sequence()))
+                .add(">digest", InstanceLine::digest)
+                .add(">first", line -> count(line.wins()))
+                .add(">later", line -> count(line.duplicates()))
+                .add(">median lead", line -> lead(line.leadP50Micros()))
+                .add(">p99 lead", line -> lead(line.leadP99Micros()))
+                .table(report.instances());
     }
 
     /** Formats by how much an instance's outputs were ahead. The only instance on a node has no such lead. */

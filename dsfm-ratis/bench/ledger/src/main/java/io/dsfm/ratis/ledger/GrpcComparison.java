@@ -2,7 +2,6 @@ package io.dsfm.ratis.ledger;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -10,10 +9,7 @@ import picocli.CommandLine.Option;
 
 /** Sends the same transfers to one group over several routes. */
 @Command(name = "grpc", description = "Compares the latency and throughput of gRPC and the native client.")
-final class GrpcComparison implements Callable<Integer> {
-
-    @Mixin
-    LedgerBench.Common common;
+final class GrpcComparison extends LedgerBench.Benchmark {
 
     @Mixin
     Comparison comparison;
@@ -30,8 +26,7 @@ final class GrpcComparison implements Callable<Integer> {
     private int calls;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        common.requirePositiveOptions();
+    int run() throws IOException, InterruptedException {
         try (LedgerGroup group = LedgerGroup.withApiPorts(window)) {
             group.openAccounts(comparison.accounts);
             comparison.add("native client", List.of(window), Comparison.through(() -> group.nativeClient(false)));
@@ -40,7 +35,7 @@ final class GrpcComparison implements Callable<Integer> {
             add("gRPC, follower", group, false, 1);
             add("gRPC, follower, keys", group, true, 1);
             add("gRPC, round robin", group, false, 0, 1, 2);
-            comparison.run(common.out());
+            comparison.run(out());
         }
         return 0;
     }

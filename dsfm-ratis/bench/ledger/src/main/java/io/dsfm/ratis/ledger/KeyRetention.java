@@ -21,17 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Executes keyed transfers on one replica in accelerated log time, restores its snapshot, and retries old keys. */
 @Command(name = "keys", description = "Measures the cost of retaining idempotency keys.")
-final class KeyRetention implements Callable<Integer> {
-
-    @Mixin
-    LedgerBench.Common common;
+final class KeyRetention extends LedgerBench.Benchmark {
 
     @Option(names = "--rate", defaultValue = "1000", description = "Transfers per second of log time.")
     int perSecond;
@@ -48,8 +43,7 @@ final class KeyRetention implements Callable<Integer> {
     private long nowNanos;
 
     @Override
-    public Integer call() throws Exception {
-        common.requirePositiveOptions();
+    int run() throws Exception {
         long count = 60L * minutes * perSecond;
         long nanos = Duration.ofMinutes(retentionMinutes).toNanos();
         var limits = new KeyLimits(nanos, nanos, Long.MAX_VALUE, Idempotency.DEFAULT.softMaxBytes(), true);
@@ -123,9 +117,6 @@ final class KeyRetention implements Callable<Integer> {
         System.gc();
         long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() >> 20;
         var keys = replica.keyUsage();
-        common.out()
-                .printf(
-                        "%s: %,.1f ms, keys=%,d, bytes=%,d, heapMiB=%d%n",
-                        step, millis, keys.keys(), keys.bytes(), heap);
+        out().printf("%s: %,.1f ms, keys=%,d, bytes=%,d, heapMiB=%d%n", step, millis, keys.keys(), keys.bytes(), heap);
     }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,18 +39,20 @@ public final class LedgerBench {
         }
     }
 
-    /** What all commands need from the command line. */
-    @Command
-    static final class Common {
-
-        @Spec(Spec.Target.MIXEE)
+    /** A subcommand whose numeric options must be positive. */
+    abstract static class Benchmark implements Callable<Integer> {
+        @Spec
         CommandSpec spec;
 
         PrintWriter out() {
             return spec.commandLine().getOut();
         }
 
-        void requirePositiveOptions() {
+        /** Returns the exit code. */
+        abstract int run() throws Exception;
+
+        @Override
+        public final Integer call() throws Exception {
             for (OptionSpec option : spec.options()) {
                 Object value = option.getValue();
                 for (Object each : value instanceof List<?> list ? list : Collections.singleton(value)) {
@@ -59,6 +62,7 @@ public final class LedgerBench {
                     }
                 }
             }
+            return run();
         }
     }
 

@@ -8,11 +8,9 @@ import io.dsfm.ratis.cluster.ClusterOptions;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.cluster.NodeProcess;
-import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.Api;
+import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.config.NodeConfigReader;
-import io.dsfm.ratis.config.NodeConfigWriter;
-import io.dsfm.ratis.config.Overrides;
 import io.dsfm.ratis.harness.load.Sender;
 import io.dsfm.ratis.harness.process.GcLogs;
 import java.nio.file.Path;
@@ -46,17 +44,8 @@ final class LedgerGroup implements AutoCloseable {
     private final GcLogs gcLogs;
     private int accounts;
 
-    LedgerGroup(String application, String variant, Requests requests, Path directory, int window) {
-        this(application, variant, requests, directory, window, UnaryOperator.identity());
-    }
-
-    LedgerGroup(
-            String application,
-            String variant,
-            Requests requests,
-            Path directory,
-            int window,
-            UnaryOperator<NodeConfig> change) {
+    LedgerGroup(Requests requests, String variant, Path directory, int window, UnaryOperator<NodeConfig> change) {
+        String application = requests == Requests.TABLES ? TableLedger.APPLICATION : SpiLedger.APPLICATION;
         this.requests = requests;
         ClusterOptions options =
                 ClusterOptions.of(application, directory, Collections.nCopies(NODES, List.of(variant)));
@@ -70,24 +59,12 @@ final class LedgerGroup implements AutoCloseable {
     /** Starts the ledger on heap tables, with an API port on each node. */
     static LedgerGroup withApiPorts(int window) {
         return new LedgerGroup(
-                TableLedger.APPLICATION,
-                LedgerBench.EngineName.HEAP.variant(),
-                Requests.TABLES,
-                LedgerBench.scratchDirectory(),
-                window,
-                LedgerGroup::addApiPort);
+                Requests.TABLES, "heap", LedgerBench.scratchDirectory(), window, LedgerGroup::addApiPort);
     }
 
     private static NodeConfig addApiPort(NodeConfig config) {
-        String address = "127.0.0.1:" + FreePorts.find(1).get(0);
-        try {
-            return NodeConfigReader.parse(
-                    NodeConfigWriter.format(config),
-                    config.dataDirectory().resolveSibling("node.yaml"),
-                    new Overrides(Map.of(), Map.of("api.address", address), true));
-        } catch (ConfigException e) {
-            throw new IllegalStateException(e);
-        }
+        int port = FreePorts.find(1).get(0);
+        return config.withApi(Api.at(new HostPort("127.0.0.1", port)));
     }
 
     /** Returns a connection to each API port, starting with the current leader's. */

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
@@ -16,10 +15,7 @@ import picocli.CommandLine.Option;
 
 /** Runs the same transfers on DSFM and on PostgreSQL, whose servers and client {@code postgres/cluster.sh} drives. */
 @Command(name = "postgres", description = "Compares the ledger with PostgreSQL, with two standbys and quorum commit.")
-final class PostgresComparison implements Callable<Integer> {
-
-    @Mixin
-    LedgerBench.Common common;
+final class PostgresComparison extends LedgerBench.Benchmark {
 
     @Mixin
     Comparison comparison;
@@ -41,10 +37,9 @@ final class PostgresComparison implements Callable<Integer> {
     private final Path directory = LedgerBench.scratchDirectory().resolve("postgres");
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        common.requirePositiveOptions();
+    int run() throws IOException, InterruptedException {
         int accounts = ((comparison.accounts - 1) / Requests.ACCOUNTS_PER_OPEN + 1) * Requests.ACCOUNTS_PER_OPEN;
-        common.out().println(script("start", FreePorts.find(1).get(0), accounts, Collections.max(connections)));
+        out().println(script("start", FreePorts.find(1).get(0), accounts, Collections.max(connections)));
         try (LedgerGroup group = LedgerGroup.withApiPorts(Collections.max(windows))) {
             group.openAccounts(accounts);
             for (boolean isHot : List.of(false, true)) {
@@ -58,7 +53,7 @@ final class PostgresComparison implements Callable<Integer> {
                         windows,
                         Comparison.through(() -> group.leaderPortWithKeys(isHot)));
             }
-            comparison.run(common.out());
+            comparison.run(out());
         }
         return 0;
     }

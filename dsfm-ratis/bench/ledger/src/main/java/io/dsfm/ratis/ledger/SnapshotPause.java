@@ -14,13 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -28,12 +26,9 @@ import picocli.CommandLine.Option;
  * {@code freeze} and {@code release}. The longest transfer also shows copy-on-write and garbage collection.
  */
 @Command(name = "pause", description = "Measures how long a snapshot pauses execution.")
-final class SnapshotPause implements Callable<Integer> {
+final class SnapshotPause extends LedgerBench.Benchmark {
 
     private static final long BASELINE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-    @Mixin
-    LedgerBench.Common common;
 
     @Option(names = "--accounts", defaultValue = "5000000", description = "Accounts, rounded up to thousands.")
     int accounts;
@@ -51,9 +46,8 @@ final class SnapshotPause implements Callable<Integer> {
     private final Driver driver = new Driver();
 
     @Override
-    public Integer call() throws Exception {
-        common.requirePositiveOptions();
-        PrintWriter out = common.out();
+    int run() throws Exception {
+        PrintWriter out = out();
         for (LedgerBench.EngineName engine : engines) {
             StateMachine machine =
                     Services.variant(TableLedger.class, engine.variant()).create();

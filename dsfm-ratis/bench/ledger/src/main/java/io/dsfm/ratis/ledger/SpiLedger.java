@@ -180,9 +180,6 @@ public final class SpiLedger implements StateMachine, Revertible {
     /** Provides the ledger on {@link Balances.Tree}. */
     public static final class OnTree extends Provider {
 
-        /** For {@link java.util.ServiceLoader}. */
-        public OnTree() {}
-
         @Override
         public String variant() {
             return TREE;
@@ -196,9 +193,6 @@ public final class SpiLedger implements StateMachine, Revertible {
 
     /** Provides the ledger on {@link Balances.Hash}. */
     public static final class OnHash extends Provider {
-
-        /** For {@link java.util.ServiceLoader}. */
-        public OnHash() {}
 
         @Override
         public String variant() {

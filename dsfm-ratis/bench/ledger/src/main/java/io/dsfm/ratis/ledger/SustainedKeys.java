@@ -9,22 +9,17 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Keeps the API port at its peak rate for longer than keys must be retained. Exits with 1 if a call fails. */
 @Command(
         name = "sustain",
         description = "Calls the API port with idempotency keys at peak rate, with default settings.")
-final class SustainedKeys implements Callable<Integer> {
+final class SustainedKeys extends LedgerBench.Benchmark {
 
     private static final int ACCOUNTS = 100_000;
-
-    @Mixin
-    LedgerBench.Common common;
 
     @Option(names = "--window", defaultValue = "1000", description = "Transfers in flight.")
     int window;
@@ -36,9 +31,8 @@ final class SustainedKeys implements Callable<Integer> {
     int seconds;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        common.requirePositiveOptions();
-        PrintWriter out = common.out();
+    int run() throws IOException, InterruptedException {
+        PrintWriter out = out();
         Map<Status.Code, String> examples = new ConcurrentHashMap<>();
         long failures = 0;
         try (LedgerGroup group = LedgerGroup.withApiPorts(window)) {

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.ledger;
 
-import io.dsfm.bench.ledger.TableLedger;
 import io.dsfm.ratis.harness.report.Numbers;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -9,17 +8,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Compares groups that stay up and take turns, so that other load on the machine affects all alike. */
 @Command(name = "throughput", description = "Compares the group throughput of the ledger on tables and on the SPI.")
-final class Throughput implements Callable<Integer> {
-
-    @Mixin
-    LedgerBench.Common common;
+final class Throughput extends LedgerBench.Benchmark {
 
     @Option(names = "--accounts", defaultValue = "1000000", description = "Accounts, rounded up to thousands.")
     int accounts;
@@ -40,13 +34,12 @@ final class Throughput implements Callable<Integer> {
     int seconds;
 
     @Override
-    public Integer call() throws InterruptedException {
-        common.requirePositiveOptions();
-        PrintWriter out = common.out();
+    int run() throws InterruptedException {
+        PrintWriter out = out();
         out.printf("starting three groups of three nodes, with %,d accounts each%n", accounts);
-        try (LedgerGroup tables = start(TableLedger.APPLICATION, engine.variant(), Requests.TABLES);
-                LedgerGroup tree = start(SpiLedger.APPLICATION, SpiLedger.TREE, Requests.SPI);
-                LedgerGroup hash = start(SpiLedger.APPLICATION, SpiLedger.HASH, Requests.SPI)) {
+        try (LedgerGroup tables = start(engine.variant(), Requests.TABLES);
+                LedgerGroup tree = start(SpiLedger.TREE, Requests.SPI);
+                LedgerGroup hash = start(SpiLedger.HASH, Requests.SPI)) {
             out.printf("warming up for 3 x %d s%n", warmUpSeconds);
             for (LedgerGroup group : List.of(tables, tree, hash)) {
                 group.openAccounts(accounts);
@@ -59,14 +52,14 @@ final class Throughput implements Callable<Integer> {
         return 0;
     }
 
-    private LedgerGroup start(String application, String variant, Requests requests) {
+    private LedgerGroup start(String variant, Requests requests) {
         Path directory = LedgerBench.scratchDirectory().resolve(variant);
-        return new LedgerGroup(application, variant, requests, directory, Collections.max(windows));
+        return new LedgerGroup(requests, variant, directory, Collections.max(windows), config -> config);
     }
 
     private void compare(int window, LedgerGroup tables, LedgerGroup tree, LedgerGroup hash)
             throws InterruptedException {
-        PrintWriter out = common.out();
+        PrintWriter out = out();
         Duration time = Duration.ofSeconds(seconds);
         double[] ofTree = new double[rounds];
         double[] ofHash = new double[rounds];

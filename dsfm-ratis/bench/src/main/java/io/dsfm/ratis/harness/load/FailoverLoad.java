@@ -43,6 +43,8 @@ public final class FailoverLoad implements AutoCloseable {
         this.listener = listener;
         this.pace = Pace.fixed(perSecond, System.nanoTime());
         this.maxInFlight = maxInFlight;
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /**
@@ -51,18 +53,12 @@ public final class FailoverLoad implements AutoCloseable {
      * @param maxInFlight requests are skipped while this many are in flight, except during a failover
      */
     public static FailoverLoad start(Sender sender, int perSecond, int maxInFlight) {
-        return start(new FailoverLoad(sender, perSecond, maxInFlight, (dueNanos, nowNanos, isAnswered) -> {}));
+        return new FailoverLoad(sender, perSecond, maxInFlight, (dueNanos, nowNanos, isAnswered) -> {});
     }
 
     /** Starts sending, and skips no request however many are in flight. */
     public static FailoverLoad start(Sender sender, int perSecond, Listener listener) {
-        return start(new FailoverLoad(sender, perSecond, Integer.MAX_VALUE, listener));
-    }
-
-    private static FailoverLoad start(FailoverLoad load) {
-        load.thread.setDaemon(true);
-        load.thread.start();
-        return load;
+        return new FailoverLoad(sender, perSecond, Integer.MAX_VALUE, listener);
     }
 
     private void run() {

@@ -35,10 +35,8 @@ public sealed interface Block permits Text, Table, Plot, Block.Items, Block.Tile
     record Shares(Map<String, Long> counts) implements Block {
 
         double share(long count) {
-            return (double) count
-                    / Math.max(
-                            1,
-                            counts.values().stream().mapToLong(Long::longValue).sum());
+            long total = counts.values().stream().mapToLong(Long::longValue).sum();
+            return (double) count / Math.max(1, total);
         }
 
         @Override

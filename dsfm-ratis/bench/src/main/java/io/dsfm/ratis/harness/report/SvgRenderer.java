@@ -21,6 +21,7 @@ final class SvgRenderer {
     private static final int LEFT = 62;
     private static final int LEGEND_LINE = 18;
     private static final double LETTER_WIDTH = 7;
+    private static final String CENTRED = "text-anchor=\"middle\"";
     private static final double RADIUS = 3.2;
     /** A line with more points than this gets no tooltips, because they would dominate the size of the file. */
     private static final int MAX_TOOLTIPS = 1_000;
@@ -61,22 +62,14 @@ final class SvgRenderer {
         }
         for (double tick : plot.x().ticks()) {
             line(x(tick), top, x(tick), bottom + 4, grid);
-            text(
-                    x(tick),
-                    bottom + 18,
-                    "text-anchor=\"middle\"",
-                    plot.x().format().apply(tick));
+            text(x(tick), bottom + 18, CENTRED, plot.x().format().apply(tick));
         }
         line(LEFT, bottom, right, bottom, "stroke=\"" + Series.GREY + "\"");
-        text(
-                (LEFT + right) / 2.0,
-                bottom + 36,
-                "text-anchor=\"middle\"",
-                plot.x().title());
+        text((LEFT + right) / 2.0, bottom + 36, CENTRED, plot.x().title());
         text(
                 -(top + bottom) / 2.0,
                 12,
-                "text-anchor=\"middle\" transform=\"rotate(-90)\"",
+                CENTRED + " transform=\"rotate(-90)\"",
                 plot.y().title());
     }
 

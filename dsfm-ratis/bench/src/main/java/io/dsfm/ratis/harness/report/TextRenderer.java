@@ -76,12 +76,9 @@ record TextRenderer(boolean isColoured) {
             rows.add(0, table.header());
         }
         int[] widths = new int[rows.isEmpty() ? 0 : rows.get(0).size()];
-        Arrays.setAll(
-                widths,
-                i -> rows.stream()
-                        .mapToInt(row -> row.get(i).value().length())
-                        .max()
-                        .orElse(0));
+        for (List<Text> row : rows) {
+            Arrays.setAll(widths, i -> Math.max(widths[i], row.get(i).value().length()));
+        }
         List<String> lines = new ArrayList<>();
         for (List<Text> row : rows) {
             StringBuilder line = new StringBuilder();

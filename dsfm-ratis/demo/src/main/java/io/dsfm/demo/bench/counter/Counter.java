@@ -6,7 +6,6 @@ import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.Revertible;
 import io.dsfm.statemachine.StateMachine;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -69,10 +68,7 @@ final class Counter implements StateMachine, Revertible {
 
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
-        DataOutputStream data = new DataOutputStream(out);
-        data.writeLong(count);
-        data.writeLong(digest);
-        data.flush();
+        out.write(state());
     }
 
     @Override

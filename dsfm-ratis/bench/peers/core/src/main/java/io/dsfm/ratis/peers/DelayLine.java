@@ -103,13 +103,7 @@ public final class DelayLine implements AutoCloseable {
     }
 
     private static ProcessBuilder probeProcess(String... arguments) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                RoundTripProbe.class.getName()));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command);
+        return ServerMainOperator.java(List.of(), RoundTripProbe.class, List.of(arguments));
     }
 
     /** Returns the traffic since the previous call. */
@@ -133,11 +127,7 @@ public final class DelayLine implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        try {
-            line.kill();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    public void close() throws IOException, InterruptedException {
+        line.kill();
     }
 }

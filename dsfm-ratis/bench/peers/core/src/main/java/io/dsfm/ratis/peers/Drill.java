@@ -4,6 +4,7 @@ import io.dsfm.ratis.harness.load.FailoverLoad;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.StallRecorder;
 import io.dsfm.ratis.harness.load.StallRecorder.Period;
+import io.dsfm.ratis.harness.process.Polling;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -162,12 +163,8 @@ public final class Drill {
 
     /** Polls a condition until it holds. */
     public static void await(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (!condition.call()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new TimeoutException("timed out waiting for " + what + ": seconds=" + timeout.toSeconds());
-            }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+        if (!Polling.until(timeout, POLL_MILLIS, condition::call)) {
+            throw new TimeoutException("timed out waiting for " + what + ": seconds=" + timeout.toSeconds());
         }
     }
 

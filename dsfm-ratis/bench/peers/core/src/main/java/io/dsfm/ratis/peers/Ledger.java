@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peers;
 
 import io.dsfm.ratis.harness.load.Sender;
+import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.peers.CountingStateMachine.State;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -90,10 +91,7 @@ final class Ledger {
 
     /** Waits until no request is in flight, or the timeout expires. */
     void drain(Duration timeout) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + timeout.toNanos();
-        while (outstanding() > 0 && System.nanoTime() - deadlineNanos < 0) {
-            Thread.sleep(10);
-        }
+        Polling.until(timeout, 10, () -> outstanding() <= 0);
     }
 
     /** Waits until the servers agree, and checks their state. Returns "ok", or a description of the violation. */

@@ -40,7 +40,21 @@ public final class MachineProbe {
         print("wake a parked thread and be woken", wakeUps(20_000));
         loopback(10_000);
         print("64 bytes over TCP loopback and back", loopback(20_000));
-        print("sleep of 1 us", sleep());
+        print("sleep of 1 us", time(2_000, i -> LockSupport.parkNanos(1_000)));
+    }
+
+    private interface Step {
+        void run(int number) throws IOException;
+    }
+
+    private static Histogram time(int times, Step step) throws IOException {
+        Histogram nanos = new Histogram(3);
+        for (int i = 0; i < times; i++) {
+            long start = System.nanoTime();
+            step.run(i);
+            nanos.recordValue(System.nanoTime() - start);
+        }
+        return nanos;
     }
 
     private static void print(String what, Histogram nanos) {
@@ -54,27 +68,22 @@ public final class MachineProbe {
     }
 
     private static Histogram appendAndForce(boolean metadata, boolean preallocated) throws IOException {
-        Histogram nanos = new Histogram(3);
         Path file = Files.createTempFile("bench-peers-", ".probe");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             if (preallocated) {
                 channel.write(ByteBuffer.allocate(PREALLOCATED), 0);
                 channel.force(true);
             }
-            for (int i = 0; i < 2_000; i++) {
-                long start = System.nanoTime();
+            return time(2_000, i -> {
                 channel.write(ByteBuffer.allocate(RECORD_LENGTH), (long) i * RECORD_LENGTH);
                 channel.force(metadata);
-                nanos.recordValue(System.nanoTime() - start);
-            }
+            });
         } finally {
             Files.delete(file);
         }
-        return nanos;
     }
 
-    private static Histogram wakeUps(int times) throws InterruptedException {
-        Histogram nanos = new Histogram(3);
+    private static Histogram wakeUps(int times) throws IOException, InterruptedException {
         Thread here = Thread.currentThread();
         AtomicBoolean isOthersTurn = new AtomicBoolean();
         Thread other = new Thread(() -> {
@@ -87,21 +96,18 @@ public final class MachineProbe {
             }
         });
         other.start();
-        for (int i = 0; i < times; i++) {
-            long start = System.nanoTime();
+        Histogram nanos = time(times, i -> {
             isOthersTurn.set(true);
             LockSupport.unpark(other);
             while (isOthersTurn.get()) {
                 LockSupport.park();
             }
-            nanos.recordValue(System.nanoTime() - start);
-        }
+        });
         other.join();
         return nanos;
     }
 
     private static Histogram loopback(int times) throws IOException, InterruptedException {
-        Histogram nanos = new Histogram(3);
         try (ServerSocketChannel server =
                         ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
                 SocketChannel client = SocketChannel.open(server.getLocalAddress());
@@ -121,15 +127,13 @@ public final class MachineProbe {
             });
             echo.start();
             ByteBuffer message = ByteBuffer.allocateDirect(64);
-            for (int i = 0; i < times; i++) {
-                long start = System.nanoTime();
+            Histogram nanos = time(times, i -> {
                 send(client, message);
                 receive(client, message);
-                nanos.recordValue(System.nanoTime() - start);
-            }
+            });
             echo.join();
+            return nanos;
         }
-        return nanos;
     }
 
     private static void send(SocketChannel channel, ByteBuffer message) throws IOException {
@@ -146,15 +150,5 @@ public final class MachineProbe {
                 throw new IOException("the connection was closed");
             }
         }
-    }
-
-    private static Histogram sleep() {
-        Histogram nanos = new Histogram(3);
-        for (int i = 0; i < 2_000; i++) {
-            long start = System.nanoTime();
-            LockSupport.parkNanos(1_000);
-            nanos.recordValue(System.nanoTime() - start);
-        }
-        return nanos;
     }
 }

@@ -1,11 +1,18 @@
 package io.dsfm.ratis.peers;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.harness.load.FailoverLoad;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.LoadGenerator;
 import io.dsfm.ratis.harness.load.Measurement;
 import io.dsfm.ratis.harness.load.Sender;
+import io.dsfm.ratis.harness.report.Numbers;
 import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +45,7 @@ public final class PeerBench {
     private static final int FAILOVER_RATE = Integer.getInteger("bench.failover.rate", 500);
     private static final int NETWORK_RATE = Integer.getInteger("bench.rate", 500);
     private static final Duration LOAD_TIME = Duration.ofSeconds(Integer.getInteger("bench.seconds", 3));
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int FILL_WINDOW = 16;
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(60);
@@ -45,11 +53,11 @@ public final class PeerBench {
     private final SystemUnderTest system;
     private final Setup setup;
     private final boolean isQuick;
-    private final ResultFile results;
+    private final Path results;
     private final Map<String, Object> commonFields = new LinkedHashMap<>();
     private final Ledger ledger = new Ledger();
 
-    private PeerBench(SystemUnderTest system, Setup setup, String mode, ResultFile results, String run) {
+    private PeerBench(SystemUnderTest system, Setup setup, String mode, Path results, String run) {
         this.system = system;
         this.setup = setup;
         this.isQuick = mode.equals("quick");
@@ -83,7 +91,7 @@ public final class PeerBench {
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         SystemUnderTest system = SystemUnderTest.named(args[0]);
-        ResultFile results = new ResultFile(Path.of(args[2]));
+        Path results = Path.of(args[2]);
         Path logs = Path.of(args[3], system.name());
         String mode = args[4];
         Pattern selected = Pattern.compile(args[6]);
@@ -305,13 +313,17 @@ public final class PeerBench {
                         "rejoinMillis", (System.nanoTime() - restartNanos) / 1e6));
     }
 
+    /** Appends one flat object to the results, which are in JSON Lines format. */
     private void record(String measurement, Map<String, ?> figures) throws IOException {
         Map<String, Object> sorted = new TreeMap<>(figures);
         Map<String, Object> row = new LinkedHashMap<>(commonFields);
         row.put("time", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
         row.put("measurement", measurement);
         row.putAll(sorted);
-        results.append(row);
+        row.replaceAll(
+                (name, value) -> value instanceof Double number ? new BigDecimal(Numbers.fixed(number, 3)) : value);
+        Files.createDirectories(results.toAbsolutePath().getParent());
+        Files.writeString(results, JSON.writeValueAsString(row) + "\n", CREATE, APPEND);
         System.err.printf("%-11s %-33s %-12s", system.name(), setup.name(), measurement);
         sorted.forEach((name, value) ->
                 System.err.print(" " + name + "=" + (value instanceof Double number ? Summary.figure(number) : value)));

@@ -39,19 +39,20 @@ final class ScenarioTables {
                 .add(">without answers", row -> figure(row, "stalledMillis"))
                 .add(">failed requests", row -> row.path("failures").asLong())
                 .add(">GC pause", row -> figure(row, "gcMillis"))
-                .table(measurements(rows, "scenario"));
+                .table(new SetupRows(rows).of("scenario"));
     }
 
     private static Table events(List<JsonNode> rows) {
-        Map<List<String>, List<JsonNode>> byEvent = measurements(rows, "event").stream()
-                .collect(Collectors.groupingBy(
-                        row -> List.of(
-                                row.path("peer").asText(),
-                                row.path("setup").asText(),
-                                event(row),
-                                row.path("run").asText()),
-                        LinkedHashMap::new,
-                        Collectors.toList()));
+        Map<List<String>, List<JsonNode>> byEvent = new SetupRows(rows)
+                .of("event").stream()
+                        .collect(Collectors.groupingBy(
+                                row -> List.of(
+                                        row.path("peer").asText(),
+                                        row.path("setup").asText(),
+                                        event(row),
+                                        row.path("run").asText()),
+                                LinkedHashMap::new,
+                                Collectors.toList()));
         return new Columns<SetupRows>()
                 .add("peer", events -> events.text("peer"))
                 .add("setup", events -> events.text("setup"))
@@ -68,12 +69,6 @@ final class ScenarioTables {
 
     private static String event(JsonNode row) {
         return row.path("event").asText() + (row.has("problem") ? " (failed)" : "");
-    }
-
-    private static List<JsonNode> measurements(List<JsonNode> rows, String name) {
-        return rows.stream()
-                .filter(row -> row.path("measurement").asText().equals(name))
-                .toList();
     }
 
     private static String figure(JsonNode row, String field) {

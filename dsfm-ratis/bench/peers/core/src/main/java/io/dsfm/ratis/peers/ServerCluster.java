@@ -112,15 +112,11 @@ public final class ServerCluster implements AutoCloseable {
     void snapshot(List<Node> leaderLast) throws IOException, InterruptedException {
         Map<Node, LineProcess> running = new LinkedHashMap<>();
         for (Node node : leaderLast) {
-            if (isRunning(node)) {
+            if (servers.get(node).process().isAlive()) {
                 running.put(node, servers.get(node));
             }
         }
         operator.snapshot(running);
-    }
-
-    private boolean isRunning(Node node) {
-        return servers.get(node).process().isAlive();
     }
 
     /** Waits until the node has applied as many requests as {@code count} returned one poll earlier. */

@@ -3,10 +3,7 @@ package io.dsfm.ratis.peers;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * The main class of a server process.
@@ -23,16 +20,6 @@ public final class ServerMain {
     static final String SNAPSHOT = "BENCH snapshot ";
 
     private ServerMain() {}
-
-    static List<String> commandFor(Node node) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(node.jvmOptions());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName()));
-        command.add(Integer.toString(node.index()));
-        command.addAll(node.cluster().toArguments());
-        return command;
-    }
 
     public static void main(String[] args) throws Exception {
         Cluster cluster = Cluster.fromArguments(Arrays.copyOfRange(args, 1, args.length));

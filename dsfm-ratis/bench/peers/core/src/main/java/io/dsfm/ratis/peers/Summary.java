@@ -1,6 +1,7 @@
 package io.dsfm.ratis.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.harness.report.Columns;
 import io.dsfm.ratis.harness.report.Numbers;
 import java.io.IOException;
@@ -26,12 +27,15 @@ public record Summary(List<JsonNode> rows) {
                     + "; run the benchmark first, and check that --setups matches a setup");
             System.exit(1);
         }
-        List<JsonNode> rows = new ResultFile(Path.of(args[0]))
-                .read().stream()
-                        .filter(row -> args.length == 1
-                                ? !row.path("mode").asText().equals("quick")
-                                : row.path("run").asText().equals(args[1]))
-                        .toList();
+        List<JsonNode> all = new ObjectMapper()
+                .readerFor(JsonNode.class)
+                .<JsonNode>readValues(Path.of(args[0]).toFile())
+                .readAll();
+        List<JsonNode> rows = all.stream()
+                .filter(row -> args.length == 1
+                        ? !row.path("mode").asText().equals("quick")
+                        : row.path("run").asText().equals(args[1]))
+                .toList();
         Map<Boolean, List<JsonNode>> byNetwork = rows.stream()
                 .collect(Collectors.partitioningBy(
                         row -> row.path("mode").asText().equals("network")));
@@ -210,13 +214,18 @@ public record Summary(List<JsonNode> rows) {
     /** The results of one setup. */
     record SetupRows(List<JsonNode> rows) {
 
-        /** The sorted values of a field. An empty measurement name selects all measurements. */
-        private double[] values(String measurement, String field) {
+        /** The rows of one measurement. An empty name selects all. */
+        List<JsonNode> of(String name) {
             return rows.stream()
-                    .filter(row -> (measurement.isEmpty()
-                                    || measurement.equals(
-                                            row.path("measurement").asText()))
-                            && row.has(field))
+                    .filter(row ->
+                            name.isEmpty() || row.path("measurement").asText().equals(name))
+                    .toList();
+        }
+
+        /** The sorted values of a field. */
+        private double[] values(String measurement, String field) {
+            return of(measurement).stream()
+                    .filter(row -> row.has(field))
                     .mapToDouble(row -> row.get(field).asDouble())
                     .sorted()
                     .toArray();
@@ -258,18 +267,13 @@ public record Summary(List<JsonNode> rows) {
         }
 
         long runs(String measurement) {
-            return rows.stream()
-                    .filter(row -> measurement.equals(row.path("measurement").asText()))
-                    .count();
+            return of(measurement).size();
         }
 
         /** The range of the runs, relative to their median. */
         String spread(String measurement, String field) {
-            return cell(
-                            measurement,
-                            field,
-                            values -> 100 * (values[values.length - 1] - values[0]) / Numbers.median(values))
-                    + "%";
+            ToDoubleFunction<double[]> percent = all -> 100 * (all[all.length - 1] - all[0]) / Numbers.median(all);
+            return cell(measurement, field, percent) + "%";
         }
 
         String openLoop(String measurement) {

@@ -38,14 +38,9 @@ public interface SystemUnderTest {
 
     /** Operates the servers. Override this for a system that has its own server program. */
     default Operator operator(Cluster cluster) {
-        return new ServerMainOperator(this);
+        return new ServerMainOperator();
     }
 
     /** Connects a client. May block until the cluster has a leader. */
     ClusterClient connect(Cluster cluster) throws Exception;
-
-    /** The command line of a server. A different main class must follow the protocol of {@link ServerMain}. */
-    default List<String> serverCommand(Node node) {
-        return ServerMain.commandFor(node);
-    }
 }

@@ -21,6 +21,7 @@ import io.dsfm.ratis.peers.Setup.Durability;
 import io.dsfm.ratis.peers.Setup.Extent;
 import io.dsfm.ratis.peers.SystemUnderTest;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +29,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingIdleStrategy;
@@ -98,14 +98,10 @@ public final class AeronSystem implements SystemUnderTest {
 
     static Supplier<IdleStrategy> idleStrategy(Cluster cluster) {
         String[] words = cluster.option("idle", "backoff:1000").split(":", -1);
+        long parkNanos = words.length > 1 ? TimeUnit.MICROSECONDS.toNanos(Long.parseLong(words[1])) : 0;
         return switch (words[0]) {
-            case "backoff" ->
-                () -> new BackoffIdleStrategy(
-                        10,
-                        20,
-                        TimeUnit.MICROSECONDS.toNanos(1),
-                        TimeUnit.MICROSECONDS.toNanos(Long.parseLong(words[1])));
-            case "sleep" -> () -> new SleepingIdleStrategy(TimeUnit.MICROSECONDS.toNanos(Long.parseLong(words[1])));
+            case "backoff" -> () -> new BackoffIdleStrategy(10, 20, TimeUnit.MICROSECONDS.toNanos(1), parkNanos);
+            case "sleep" -> () -> new SleepingIdleStrategy(parkNanos);
             case "yield" -> YieldingIdleStrategy::new;
             default -> throw new IllegalArgumentException("unknown idle strategy: " + words[0]);
         };
@@ -231,10 +227,8 @@ public final class AeronSystem implements SystemUnderTest {
     private static void deleteMarkFiles(Path... directories) throws IOException {
         for (Path directory : directories) {
             if (Files.exists(directory)) {
-                try (Stream<Path> files = Files.list(directory)) {
-                    for (Path file : files.filter(file -> file.toString().endsWith("mark.dat")
-                                    || file.getFileName().toString().startsWith("cluster-mark"))
-                            .toList()) {
+                try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "{*mark.dat,cluster-mark*}")) {
+                    for (Path file : files) {
                         Files.delete(file);
                     }
                 }

@@ -37,9 +37,6 @@ public final class DsfmSystem implements SystemUnderTest {
     private static final List<String> COUNTERS = List.of("words", "powers", "shifts");
     private static final int DEFAULT_INSTANCES = 2;
 
-    /** For {@link java.util.ServiceLoader}. */
-    public DsfmSystem() {}
-
     @Override
     public String name() {
         return "dsfm";

@@ -46,12 +46,8 @@ final class TimedClient implements ClusterClient {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         connection.close();
-        try {
-            times.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        times.close();
     }
 }

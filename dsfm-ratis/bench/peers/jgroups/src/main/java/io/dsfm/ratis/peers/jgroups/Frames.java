@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jgroups.util.Util;
 
 /**
  * A TCP connection that carries frames of a request number, a kind and a body. It has a reader and a writer thread.
@@ -26,7 +27,7 @@ final class Frames {
     interface Receiver {
         void receive(Frame frame);
 
-        void closed();
+        default void closed() {}
     }
 
     private final Socket socket;
@@ -47,11 +48,7 @@ final class Frames {
     }
 
     void close() {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            // The socket is unusable either way.
-        }
+        Util.close(socket);
     }
 
     private void read(Receiver receiver) {

@@ -5,25 +5,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.concurrent.CompletableFuture;
+import org.jgroups.Address;
+import org.jgroups.raft.RaftHandle;
+import org.jgroups.util.NameCache;
 
 /** Accepts requests from clients outside the cluster while its node is the leader. */
 final class FrontServer implements AutoCloseable {
 
-    interface Service {
-        /** The leader's index, or -1. */
-        int leader();
-
-        boolean leads();
-
-        CompletableFuture<byte[]> apply(byte[] request) throws Exception;
-    }
-
     private final ServerSocket socket;
-    private final Service service;
+    private final RaftHandle raft;
 
-    FrontServer(InetAddress host, int port, Service service) throws IOException {
-        this.service = service;
+    FrontServer(InetAddress host, int port, RaftHandle raft) throws IOException {
+        this.raft = raft;
         this.socket = new ServerSocket(port, 10, host);
         Daemons.start("front server", this::accept);
     }
@@ -32,7 +25,7 @@ final class FrontServer implements AutoCloseable {
         try {
             while (true) {
                 Frames frames = new Frames(socket.accept());
-                frames.start(new Connection(frames));
+                frames.start(frame -> receive(frames, frame));
             }
         } catch (IOException e) {
             if (!socket.isClosed()) {
@@ -41,34 +34,24 @@ final class FrontServer implements AutoCloseable {
         }
     }
 
-    private final class Connection implements Frames.Receiver {
-        private final Frames frames;
-
-        Connection(Frames frames) {
-            this.frames = frames;
+    private void receive(Frames frames, Frames.Frame frame) {
+        if (!raft.isLeader() || frame.body().length == 0) {
+            Address leader = raft.leader();
+            String name = leader == null ? null : NameCache.get(leader);
+            frames.send(frame.number(), Frames.NOT_LEADER, name == null ? -1 : Byte.parseByte(name.substring(1)));
+            return;
         }
-
-        @Override
-        public void receive(Frames.Frame frame) {
-            if (!service.leads() || frame.body().length == 0) {
-                frames.send(frame.number(), Frames.NOT_LEADER, (byte) service.leader());
-                return;
-            }
-            try {
-                service.apply(frame.body()).whenComplete((output, failure) -> {
-                    if (failure == null) {
-                        frames.send(frame.number(), Frames.OUTPUT, output);
-                    } else {
-                        frames.send(frame.number(), Frames.UNKNOWN_OUTCOME);
-                    }
-                });
-            } catch (Exception e) {
-                frames.send(frame.number(), Frames.UNKNOWN_OUTCOME);
-            }
+        try {
+            raft.setAsync(frame.body(), 0, frame.body().length).whenComplete((output, failure) -> {
+                if (failure == null) {
+                    frames.send(frame.number(), Frames.OUTPUT, output);
+                } else {
+                    frames.send(frame.number(), Frames.UNKNOWN_OUTCOME);
+                }
+            });
+        } catch (Exception e) {
+            frames.send(frame.number(), Frames.UNKNOWN_OUTCOME);
         }
-
-        @Override
-        public void closed() {}
     }
 
     @Override

@@ -17,8 +17,6 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import org.jgroups.Address;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FD_SOCK2;
@@ -39,7 +37,6 @@ import org.jgroups.protocols.raft.RAFT;
 import org.jgroups.protocols.raft.REDIRECT;
 import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
-import org.jgroups.util.NameCache;
 
 /**
  * jgroups-raft over TCP. It has no external client, so each node runs a {@link FrontServer}.
@@ -130,24 +127,7 @@ public final class JGroupsSystem implements SystemUnderTest {
         channel.setName(raftId(node));
         RaftHandle handle = new RaftHandle(channel, new Machine(machine));
         channel.connect("bench-peers");
-        FrontServer front = new FrontServer(host, node.port(0), new FrontServer.Service() {
-            @Override
-            public int leader() {
-                Address leader = handle.leader();
-                String name = leader == null ? null : NameCache.get(leader);
-                return name == null ? -1 : Integer.parseInt(name.substring(1));
-            }
-
-            @Override
-            public boolean leads() {
-                return handle.isLeader();
-            }
-
-            @Override
-            public CompletableFuture<byte[]> apply(byte[] request) throws Exception {
-                return handle.setAsync(request, 0, request.length);
-            }
-        });
+        FrontServer front = new FrontServer(host, node.port(0), handle);
         return new Server() {
             @Override
             public void snapshot() throws Exception {

@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.CliOptions;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.impl.cli.CliClientServiceImpl;
 import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.thread.Daemons;
@@ -72,30 +73,21 @@ final class JRaftClient implements ClusterClient {
             sendLater(request, answer);
             return;
         }
+        InvokeCallback callback = (result, failure) -> {
+            Messages.Response response = (Messages.Response) result;
+            if (failure == null && response.isOk()) {
+                answer.complete(response.output());
+                return;
+            }
+            forgetLeader(target);
+            if (failure == null && response.isNotLeader()) {
+                sendLater(request, answer);
+            } else {
+                answer.completeExceptionally(failure == null ? new IOException("unknown outcome") : failure);
+            }
+        };
         try {
-            service.getRpcClient()
-                    .invokeAsync(
-                            target.getEndpoint(),
-                            request,
-                            (result, failure) -> {
-                                if (failure != null) {
-                                    forgetLeader(target);
-                                    answer.completeExceptionally(failure);
-                                    return;
-                                }
-                                Messages.Response response = (Messages.Response) result;
-                                if (response.isOk()) {
-                                    answer.complete(response.output());
-                                } else {
-                                    forgetLeader(target);
-                                    if (response.isNotLeader()) {
-                                        sendLater(request, answer);
-                                    } else {
-                                        answer.completeExceptionally(new IOException("unknown outcome"));
-                                    }
-                                }
-                            },
-                            REQUEST_TIMEOUT_MILLIS);
+            service.getRpcClient().invokeAsync(target.getEndpoint(), request, callback, REQUEST_TIMEOUT_MILLIS);
         } catch (RemotingException e) { // The request was not sent.
             forgetLeader(target);
             sendLater(request, answer);

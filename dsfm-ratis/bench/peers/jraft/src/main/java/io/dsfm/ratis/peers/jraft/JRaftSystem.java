@@ -18,6 +18,7 @@ import com.alipay.sofa.jraft.rpc.RpcServer;
 import com.alipay.sofa.jraft.rpc.impl.BoltRpcServer;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
+import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.peers.Cluster;
 import io.dsfm.ratis.peers.ClusterClient;
 import io.dsfm.ratis.peers.CountingStateMachine;
@@ -38,10 +39,10 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,7 +56,7 @@ public final class JRaftSystem implements SystemUnderTest {
 
     private static final String SNAPSHOT_FILE = "state";
     private static final int BUFFER_BYTES = 64 << 10;
-    private static final long TRANSFER_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Map<String, String> TUNED_ELECTION =
             Map.of("electionTimeoutMs", "150", "maxElectionDelayMs", "150");
@@ -121,10 +122,7 @@ public final class JRaftSystem implements SystemUnderTest {
         public void close() throws InterruptedException {
             var raft = service.getRaftNode();
             if (raft.isLeader() && raft.transferLeadershipTo(PeerId.ANY_PEER).isOk()) {
-                long deadlineNanos = System.nanoTime() + TRANSFER_NANOS;
-                while (!isFollowing(raft.getLeaderId()) && System.nanoTime() - deadlineNanos < 0) {
-                    TimeUnit.MILLISECONDS.sleep(10);
-                }
+                Polling.until(TRANSFER_TIMEOUT, 10, () -> isFollowing(raft.getLeaderId()));
             }
             service.shutdown();
             service.join();
