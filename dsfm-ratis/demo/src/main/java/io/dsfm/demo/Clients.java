@@ -96,12 +96,10 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /** The number of orders submitted by all clients. */
     long submitted() {
         return journals.stream().mapToLong(Journal::submitted).sum();
     }
 
-    /** The number of results received by all clients. */
     long answered() {
         return journals.stream().mapToLong(Journal::answered).sum();
     }

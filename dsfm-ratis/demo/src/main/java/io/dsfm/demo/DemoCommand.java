@@ -361,7 +361,6 @@ final class DemoCommand implements Callable<Integer> {
         }
     }
 
-    /** Writes the report files, and prints the report. */
     private void publish(DemoReport result) throws CommandException {
         DemoDocument document = new DemoDocument(result);
         StringBuilder text = new StringBuilder(document.text(Terminal.coloured()));

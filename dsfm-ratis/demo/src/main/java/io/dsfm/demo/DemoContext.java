@@ -53,7 +53,6 @@ record DemoContext(DemoOptions options, Path directory, Supplier<StateMachine> m
         return new DrillFlow(options.seed(), options.count(), faults);
     }
 
-    /** Three nodes that all run one variant. */
     static List<List<String>> onThreeNodes(String variant) {
         return Collections.nCopies(3, List.of(variant));
     }

@@ -51,7 +51,6 @@ final class LoopDrill {
 
     private LoopDrill() {}
 
-    /** Runs the drill, and adds its outcome to the report. */
     static DemoReport run(DemoContext context, DemoReport report) throws IOException, InterruptedException {
         context.progress()
                 .event("starting a service with one implementation, whose handler loops on a negative amount");

@@ -31,7 +31,6 @@ record WorkDirectory(Path directory, boolean temporary) {
         return new WorkDirectory(Directories.create(keep), false);
     }
 
-    /** Deletes the directory if it is temporary. */
     void discard() throws IOException {
         if (temporary) {
             FileTree.delete(directory);

@@ -17,13 +17,12 @@ public record BenchOptions(
 
     /** The maximum heap size of each server. */
     static final int HEAP_MEGABYTES = 512;
-    /** How long a side may take to start serving. */
+
     static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
     /** The client limit when plain Ratis is measured, because each Ratis client has its own threads. */
     public static final int PLAIN_CLIENTS_MAX = 64;
 
-    /** Rejects more clients than the baseline supports. */
     public BenchOptions {
         OptionCheck.require(
                 !baseline.isMeasured() || subject.clients() <= PLAIN_CLIENTS_MAX,
@@ -32,7 +31,6 @@ public record BenchOptions(
                 "up to " + PLAIN_CLIENTS_MAX + " with plain Ratis, more with --group-only");
     }
 
-    /** Creates options without TLS. */
     public BenchOptions(Subject subject, Baseline baseline, Schedule schedule, Durability durability) {
         this(subject, baseline, schedule, durability, false);
     }

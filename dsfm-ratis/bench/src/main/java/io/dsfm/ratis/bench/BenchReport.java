@@ -61,17 +61,14 @@ public record BenchReport(
                 .max();
     }
 
-    /** Renders this run for the terminal. */
     public String text() {
         return BenchTables.of(this).text(false);
     }
 
-    /** Renders this run as JSON. */
     public String json() {
         return json(List.of(this));
     }
 
-    /** Renders one or more runs as JSON. */
     public static String json(List<BenchReport> reports) {
         return BenchJson.format(reports);
     }

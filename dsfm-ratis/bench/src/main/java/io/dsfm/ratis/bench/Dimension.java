@@ -21,7 +21,6 @@ enum Dimension {
         return title;
     }
 
-    /** Returns the value of this parameter in a run. */
     int of(Subject subject) {
         return switch (this) {
             case PAYLOAD -> subject.payloadBytes();

@@ -15,15 +15,11 @@ public record EntryBounds(int inFlight, int inputs, int sizeBytes) {
     /** An entry must be able to hold one input of the default maximum size. */
     public static final int BYTES_MIN = Limits.DEFAULT.inputBytes() + Limits.ENTRY_OVERHEAD_BYTES;
 
-    /** A node's default limits. */
     public static final EntryBounds DEFAULT = new EntryBounds(
             Limits.DEFAULT.entriesInFlight(), Limits.DEFAULT.entryInputs(), Limits.DEFAULT.entryBytes());
 
-    /** The accepted range of {@code inFlight}, for messages. */
     public static final String IN_FLIGHT_ACCEPTED = "1 to " + Limits.ENTRIES_IN_FLIGHT_MAX;
-    /** The accepted range of {@code inputs}, for messages. */
     public static final String INPUTS_ACCEPTED = "1 to " + Limits.ENTRY_INPUTS_MAX;
-    /** The accepted range of {@code sizeBytes}, for messages. */
     public static final String BYTES_ACCEPTED =
             SizeText.format(BYTES_MIN) + " to " + SizeText.format(Limits.ENTRY_BYTES_MAX);
 

@@ -103,7 +103,6 @@ public enum PlainSettings {
         return described;
     }
 
-    /** Converts a nanosecond setting to a readable unit. */
     private static String readable(String value) {
         return NANOS.matcher(value).matches()
                 ? DurationText.format(Duration.ofNanos(Long.parseLong(value.substring(0, value.length() - 2))))

@@ -52,7 +52,6 @@ record PlottedSystem(String name, boolean isGroup, String colour, Sweep sweep) {
         return new Series(name, colour, shape, !isGroup);
     }
 
-    /** The columns of the sweep's base run. */
     List<Column> columns() {
         return sweep.base().columns();
     }

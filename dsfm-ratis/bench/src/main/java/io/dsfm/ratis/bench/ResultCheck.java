@@ -97,7 +97,6 @@ final class ResultCheck {
                 .toList();
     }
 
-    /** The number of results verified so far. */
     long verified() {
         return verified;
     }

@@ -26,14 +26,12 @@ public record Schedule(
         boolean toSaturation,
         int kills) {
 
-    /** The largest window. */
     public static final int WINDOW_MAX = SystemUnderTest.MAX_IN_FLIGHT;
 
     private static final int RATES_MAX = 12;
     private static final int FIRST_RATE = 500;
     private static final int LAST_RATE = 512_000;
 
-    /** Validates the values and copies the list. */
     public Schedule {
         rates = List.copyOf(rates);
         OptionCheck.requireRange("rounds", rounds, 1, 100);

@@ -33,12 +33,11 @@ public record Subject(
     public static final int PAYLOAD_MAX = 16_384;
     /** The suffix of a variant name that selects an out-of-process instance. */
     public static final String PROCESS_SUFFIX = "@process";
-    /** The maximum number of clients. */
+
     public static final int CLIENTS_MAX = 1_000;
 
     private static final int NODES_MAX = 9;
 
-    /** Validates the values and copies the lists. */
     public Subject {
         variants = variants.stream().map(List::copyOf).toList();
         OptionCheck.require(
@@ -52,7 +51,6 @@ public record Subject(
         OptionCheck.requireRange("clients", clients, 1, CLIENTS_MAX);
     }
 
-    /** Uses the default batching limits. */
     public Subject(
             String application,
             int payloadBytes,
@@ -78,7 +76,6 @@ public record Subject(
                 .count();
     }
 
-    /** Strips the {@link #PROCESS_SUFFIX}, if present. */
     public static String variantOf(String instance) {
         return instance.endsWith(PROCESS_SUFFIX)
                 ? instance.substring(0, instance.length() - PROCESS_SUFFIX.length())

@@ -25,7 +25,6 @@ interface SystemUnderTest extends AutoCloseable {
         return client + 1L;
     }
 
-    /** The name used in reports. */
     String name();
 
     /** The configuration shown in reports, in display order. */

@@ -22,7 +22,6 @@ import java.util.function.Consumer;
  */
 final class Workload {
 
-    /** How long a request may take. */
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     private static final long MAX_FAILURES = 1_000;

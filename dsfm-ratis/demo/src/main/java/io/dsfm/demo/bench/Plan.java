@@ -22,10 +22,8 @@ import org.jspecify.annotations.Nullable;
  * run that changes only that option. All runs are repeated for each release level, durability and baseline.
  *
  * @param payloads input lengths in bytes; empty to send orders
- * @param clients client counts
  * @param nodes node counts: 1, 3 or 5
  * @param variants the value of {@code --variants}, or null for the default
- * @param entries batching limits
  * @param levels release levels
  * @param durabilities {@code synced} or {@code relaxed}
  * @param baselines the plain Ratis configurations
@@ -43,7 +41,6 @@ record Plan(
     /** The batching limits to try, as in {@link EntryBounds}. An empty list selects the node's default. */
     record Entries(List<Integer> inFlight, List<Integer> inputs, List<Integer> sizes) {
 
-        /** The bounds of the base run. */
         private EntryBounds base() {
             EntryBounds defaults = EntryBounds.DEFAULT;
             return new EntryBounds(

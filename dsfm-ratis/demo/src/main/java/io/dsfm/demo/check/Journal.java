@@ -57,12 +57,10 @@ public final class Journal implements AutoCloseable {
         return clientId;
     }
 
-    /** The number of inputs submitted. */
     public int submitted() {
         return inputs.size();
     }
 
-    /** The number of results received. */
     public int answered() {
         return results.size();
     }

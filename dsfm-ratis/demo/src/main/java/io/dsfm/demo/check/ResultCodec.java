@@ -19,7 +19,6 @@ public final class ResultCodec {
 
     private ResultCodec() {}
 
-    /** Encodes a result. */
     public static byte[] encode(Result result) {
         OutputBytes collected = new OutputBytes();
         collected.reply(result.reply());

@@ -35,7 +35,6 @@ public final class DrillFlow implements OrderFlow {
         return isFault(emitted) ? faults.get((int) (emitted / distance) - 1).order() : orders.next();
     }
 
-    /** The total number of orders. */
     public long count() {
         return count;
     }

@@ -14,7 +14,6 @@ public abstract class DrillProvider implements StateMachineProvider {
     /** The matching engine under a different application name. */
     public static final String APPLICATION = "matching-drill";
 
-    /** The variant that has the injected faults. */
     public static final String FAULTY = "faulty";
 
     /** A setting of the faulty variant: the bytes of garbage that it allocates per input. */

@@ -80,7 +80,6 @@ public final class ClientKiller implements Gate {
         return dueSince != NOT_DUE;
     }
 
-    /** The number of kills so far. */
     public int kills() {
         return kills;
     }

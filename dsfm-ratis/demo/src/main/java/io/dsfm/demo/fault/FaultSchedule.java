@@ -8,7 +8,6 @@ package io.dsfm.demo.fault;
  */
 public record FaultSchedule(long orders, int faults) {
 
-    /** Validates the number of faults. */
     public FaultSchedule {
         if (faults < 0 || faults > 0 && faults >= orders) {
             throw new IllegalArgumentException("invalid number of kills: kills=" + faults + ", orders=" + orders
@@ -27,7 +26,6 @@ public record FaultSchedule(long orders, int faults) {
         return Math.min(orders - 1, (position(fault) + next) / 2);
     }
 
-    /** Whether the next fault is due. */
     public boolean due(int injected, long submitted) {
         return injected < faults && submitted >= position(injected + 1);
     }

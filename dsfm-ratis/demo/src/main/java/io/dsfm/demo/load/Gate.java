@@ -18,7 +18,6 @@ public interface Gate {
         return false;
     }
 
-    /** Returns a gate that runs this gate and then {@code next}. */
     default Gate then(Gate next) {
         Gate first = this;
         return new Gate() {

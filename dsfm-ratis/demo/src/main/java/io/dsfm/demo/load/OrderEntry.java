@@ -30,7 +30,6 @@ public interface OrderEntry extends AutoCloseable {
     @Override
     void close();
 
-    /** Receives the results of inputs. */
     interface Receiver {
 
         /** A result was released. It may be provisional. */

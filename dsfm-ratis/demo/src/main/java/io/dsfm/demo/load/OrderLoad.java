@@ -149,7 +149,6 @@ public final class OrderLoad implements Trader.Listener {
         throttle.release();
     }
 
-    /** The number of orders submitted so far. */
     public long submitted() {
         return submitted;
     }

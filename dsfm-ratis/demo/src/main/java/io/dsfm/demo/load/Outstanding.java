@@ -13,7 +13,6 @@ public record Outstanding(List<Input> inputs, long nextSequence) {
     /** The state of a new client. */
     public static final Outstanding NONE = new Outstanding(List.of(), 1);
 
-    /** Copies the list. */
     public Outstanding {
         inputs = List.copyOf(inputs);
     }

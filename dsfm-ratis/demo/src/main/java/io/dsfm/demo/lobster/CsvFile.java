@@ -113,7 +113,6 @@ final class CsvFile implements AutoCloseable {
         throw invalid(name, fields[field], "a whole number");
     }
 
-    /** Returns the exception for a file without data. */
     IOException empty() {
         return new IOException(file + ": the file is empty, or has only headings and blank lines");
     }

@@ -22,7 +22,6 @@ final class CsvLine {
 
     private CsvLine() {}
 
-    /** Detects the separator that a line uses. */
     static char separator(String line) {
         if (line.indexOf(';') >= 0) {
             return ';';

@@ -43,7 +43,6 @@ final class LobsterBook {
         }
     }
 
-    /** The LOBSTER id of an anonymous order. */
     static final long ANONYMOUS = 0;
 
     private final Map<Long, Resting> byLobsterId = new HashMap<>();
@@ -61,7 +60,6 @@ final class LobsterBook {
         return at(side, priceTicks).stream().filter(order -> order.isDoubtful).toList();
     }
 
-    /** Marks all orders at a price as doubtful. */
     void doubt(Side side, long priceTicks) {
         at(side, priceTicks).forEach(order -> order.isDoubtful = true);
     }
@@ -81,7 +79,6 @@ final class LobsterBook {
         return queue == null ? null : queue.values().iterator().next();
     }
 
-    /** Whether this is the best price on its side. */
     boolean isBest(Side side, long priceTicks) {
         return !side(side).isEmpty() && side(side).firstKey() == priceTicks;
     }
@@ -131,7 +128,6 @@ final class LobsterBook {
         return leftLots;
     }
 
-    /** The total lots at a price. */
     long lots(Side side, long priceTicks) {
         return at(side, priceTicks).stream().mapToLong(order -> order.leftLots).sum();
     }

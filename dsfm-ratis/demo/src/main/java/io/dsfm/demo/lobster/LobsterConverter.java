@@ -35,7 +35,6 @@ final class LobsterConverter {
         this.commands = commands;
     }
 
-    /** The number of orders currently held back. */
     int heldBack() {
         return heldBack.size();
     }

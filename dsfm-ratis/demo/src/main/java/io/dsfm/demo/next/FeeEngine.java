@@ -25,7 +25,6 @@ final class FeeEngine implements StateMachine {
     private final StateMachine engine;
     private final Accounts accounts = new Accounts();
 
-    /** Wraps a version 2 engine. */
     FeeEngine(StateMachine engine) {
         this.engine = engine;
     }

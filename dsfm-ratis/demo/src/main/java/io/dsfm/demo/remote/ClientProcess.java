@@ -39,7 +39,6 @@ public final class ClientProcess implements OrderEntry {
     static final long ALL = 0;
 
     private static final int HEAP_MEGABYTES = 128;
-    /** The exit status after SIGKILL. */
     private static final int KILLED_STATUS = 137;
 
     /**
@@ -122,7 +121,6 @@ public final class ClientProcess implements OrderEntry {
         return Optional.ofNullable(end).map(Throwable::getMessage);
     }
 
-    /** The pid of the current process. */
     public long pid() {
         return running().process.pid();
     }

@@ -65,7 +65,6 @@ final class TetheredClient implements OrderEntry.Receiver {
                 Duration.parse(arguments.get(3)));
     }
 
-    /** Runs a client. */
     @SuppressWarnings("CatchAndPrintStackTrace") // standard error is the log
     public static void main(String[] arguments) {
         System.setOut(System.err); // standard output is reserved for frames

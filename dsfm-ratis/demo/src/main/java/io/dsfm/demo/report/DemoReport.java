@@ -41,13 +41,11 @@ public record DemoReport(
         Timeline timeline,
         List<String> events) {
 
-    /** Whether all checks passed and there are no findings. */
     @JsonProperty("passed")
     public boolean passed() {
         return checks.passed() && findings.isEmpty();
     }
 
-    /** The failover time of each fault. */
     @JsonProperty("takeoverMillis")
     public List<Double> failoverMillis() {
         return faults.stream().map(FaultLine::failoverMillis).toList();
@@ -100,7 +98,6 @@ public record DemoReport(
     /** Latency percentiles, in microseconds. */
     public record LatencyMicros(long p50, long p90, long p99, long p999, long max) {}
 
-    /** A point of the latency distribution. */
     public record PercentilePoint(double percentile, long micros) {}
 
     /**

@@ -53,7 +53,6 @@ public final class Progress {
         out.flush();
     }
 
-    /** Erases the status line. */
     public synchronized void clear() {
         if (lineShown) {
             out.print(BACK_AND_ERASE);

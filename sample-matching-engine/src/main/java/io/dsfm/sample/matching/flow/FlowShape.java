@@ -6,7 +6,6 @@ package io.dsfm.sample.matching.flow;
  */
 final class FlowShape {
 
-    /** Sizes of new orders. */
     static final int[] SIZES_LOTS = {
         1, 2, 3, 4, 5, 7, 10, 10, 10, 15, 18, 18, 18, 18, 18, 20, 25, 35, 45, 50, 66, 100, 100, 100, 100, 100, 100, 100,
         200, 250, 350, 800
@@ -33,7 +32,6 @@ final class FlowShape {
     /** Additional cancels per thousand commands at the target book size, where removals balance additions. */
     static final int MORE_CANCELS_PER_MILLE = 204;
 
-    /** The upper bound on cancels per thousand commands. */
     static final int MAX_CANCELS_PER_MILLE = 850;
 
     private FlowShape() {}

@@ -110,7 +110,6 @@ final class Book {
         touchedHighTicks = given.touchedHighTicks();
     }
 
-    /** Adds a trade to the statistics. */
     void traded(long priceTicks, long lots) {
         if (trades == 0) {
             firstTicks = priceTicks;
@@ -139,7 +138,6 @@ final class Book {
         touchedHighTicks = lastTicks;
     }
 
-    /** Whether a trade has reached the stop price. */
     boolean isReached(Side side, long stopPriceTicks) {
         return side == Side.BUY
                 ? stopPriceTicks <= touchedHighTicks

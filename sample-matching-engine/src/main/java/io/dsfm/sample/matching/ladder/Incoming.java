@@ -43,7 +43,6 @@ final class Incoming {
     long restingLots;
     long cancelledLots;
 
-    /** Loads the order of a NEW_ORDER command. */
     void loadNew(CommandDecoder command, long sender, long number) {
         clientId = sender;
         orderId = command.orderId();
@@ -61,7 +60,6 @@ final class Incoming {
         start();
     }
 
-    /** Loads an order from a snapshot. */
     void loadRestored(SnapshotReader reader) {
         clientId = reader.clientId();
         orderId = reader.orderId();

@@ -115,7 +115,6 @@ final class Journal {
         push(step(BOOK_SAVED, symbolId));
     }
 
-    /** Undoes the last step. */
     void undoLast(State state) {
         long step = pop();
         int subject = (int) step;

@@ -60,7 +60,6 @@ final class Levels extends LevelRecords {
         ladderCount++;
     }
 
-    /** Undoes the last {@link #addLadders}. */
     void undoLadders() {
         ladderCount -= LADDERS;
     }

@@ -26,7 +26,6 @@ final class Matcher {
         fillOrKill = new FillOrKill(state);
     }
 
-    /** Starts a new input at the given time. */
     void begin(long now) {
         nowNanos = now;
         metInInput = 0;

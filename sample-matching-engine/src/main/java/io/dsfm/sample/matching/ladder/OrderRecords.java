@@ -79,7 +79,6 @@ final class OrderRecords {
         return upper(page[offset + LOTS]) >>> FLAG_BITS;
     }
 
-    /** The order's displayed quantity. */
     long shownLots(int order) {
         return shownLots(orders.page(order), RecordPool.offset(order));
     }

@@ -62,7 +62,6 @@ final class Orders {
         return levels.ladder(records.ladder(order));
     }
 
-    /** Copies all of an order's fields. */
     void load(int order, Incoming into) {
         records.load(order, into);
         PriceLadder ladder = ladderOf(order);
@@ -159,7 +158,6 @@ final class Orders {
         move(order, moved);
     }
 
-    /** Undoes the last {@link #add}. */
     void undoAddition(int order) {
         leave(ladderOf(order), order, records.orders.page(order), RecordPool.offset(order));
     }

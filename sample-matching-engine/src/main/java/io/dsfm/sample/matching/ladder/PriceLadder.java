@@ -185,7 +185,6 @@ final class PriceLadder {
         return chunks[index];
     }
 
-    /** The index of the chunk in which a key belongs. */
     private int chunkOf(long key) {
         int last = chunkCount - 1;
         if (last <= 0 || key >= firstKeys[last]) {

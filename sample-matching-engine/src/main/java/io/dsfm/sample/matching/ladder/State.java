@@ -79,7 +79,6 @@ final class State {
         return ++counters[ACCEPTED_ORDERS];
     }
 
-    /** Assigns the next arrival number. */
     long nextArrival() {
         return ++counters[PLACINGS];
     }

@@ -41,7 +41,6 @@ final class Book {
         return side == Side.BUY ? bids : asks;
     }
 
-    /** The queues in which an order belongs. */
     Queues queues(Order order) {
         if (order.isWaiting()) {
             return order.side == Side.BUY ? waitingBuys : waitingSells;
@@ -66,7 +65,6 @@ final class Book {
         return inOrder;
     }
 
-    /** Adds a trade to the statistics. */
     void traded(long priceTicks, long lots) {
         Statistics s = statistics;
         boolean isFirst = s.trades() == 0;
@@ -81,7 +79,6 @@ final class Book {
                 Math.max(s.touchedHighTicks(), priceTicks));
     }
 
-    /** Whether a trade has reached the order's stop price. */
     boolean isReached(Order order) {
         if (order.side == Side.BUY) {
             return order.stopPriceTicks <= statistics.touchedHighTicks();

@@ -21,7 +21,6 @@ final class FeedRecorder {
         }
     }
 
-    /** Discards the recorded changes. */
     void forget() {
         changes.clear();
     }

@@ -34,7 +34,6 @@ final class Matcher {
         this.results = results;
     }
 
-    /** Starts a new input at the given time. */
     void begin(long newNowNanos) {
         nowNanos = newNowNanos;
         metInInput = 0;

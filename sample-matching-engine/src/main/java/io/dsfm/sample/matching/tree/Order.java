@@ -82,7 +82,6 @@ final class Order {
         this.timerId = timerId;
     }
 
-    /** Creates the incoming order that replaces this order. */
     Order replacement(long newPriceTicks, long quantityLots) {
         Order order = new Order(key, book, side, newPriceTicks, flags(), displayLots, deadlineNanos, timerId);
         order.leftLots = quantityLots;

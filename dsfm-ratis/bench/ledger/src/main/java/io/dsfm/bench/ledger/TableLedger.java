@@ -18,17 +18,14 @@ import io.dsfm.service.Table;
 @Service(application = TableLedger.APPLICATION, proto = LedgerProto.class, version = 1)
 public final class TableLedger {
 
-    /** The application's name. */
     public static final String APPLICATION = "table-ledger";
 
     private final Table<Long, Account> accounts;
 
-    /** Declares the table. */
     public TableLedger(State state) {
         accounts = state.table("accounts", Keys.LONG, Account.getDefaultInstance());
     }
 
-    /** Opens accounts. */
     public Done open(OpenRequest request, Context context) {
         Account account = Account.newBuilder().setCents(request.getCents()).build();
         for (int i = 0; i < request.getAccounts(); i++) {
@@ -37,7 +34,6 @@ public final class TableLedger {
         return Done.getDefaultInstance();
     }
 
-    /** Moves money between two accounts. */
     public Done transfer(TransferRequest request, Context context) {
         long cents = request.getCents();
         if (cents <= 0 || request.getFrom() == request.getTo()) {

@@ -73,7 +73,6 @@ public final class LedgerBench {
         return Path.of(System.getProperty("dsfm.bench.scratch"));
     }
 
-    /** Runs a command, and exits with its code. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new LedgerBench())
                 .setCaseInsensitiveEnumValuesAllowed(true)

@@ -177,7 +177,6 @@ public final class SpiLedger implements StateMachine, Revertible {
         }
     }
 
-    /** Provides the ledger on {@link Balances.Tree}. */
     public static final class OnTree extends Provider {
 
         @Override
@@ -191,7 +190,6 @@ public final class SpiLedger implements StateMachine, Revertible {
         }
     }
 
-    /** Provides the ledger on {@link Balances.Hash}. */
     public static final class OnHash extends Provider {
 
         @Override

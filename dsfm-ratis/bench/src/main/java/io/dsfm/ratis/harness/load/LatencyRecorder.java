@@ -19,7 +19,6 @@ import org.agrona.collections.LongArrayList;
  */
 public final class LatencyRecorder {
 
-    /** The length of an interval. */
     public static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final int DIGITS = 3;

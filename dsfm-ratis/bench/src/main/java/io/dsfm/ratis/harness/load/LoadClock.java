@@ -6,7 +6,6 @@ import java.util.concurrent.locks.LockSupport;
 /** The clock that paces and times requests. Tests replace it. */
 public interface LoadClock {
 
-    /** The real clock. */
     LoadClock SYSTEM = new LoadClock() {
         private static final long LONGEST_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -29,6 +28,5 @@ public interface LoadClock {
     /** A monotonic time, like {@link System#nanoTime()}. */
     long nanoTime();
 
-    /** Waits until {@link #nanoTime} reaches {@code dueNanos}. */
     void awaitNanos(long dueNanos) throws InterruptedException;
 }

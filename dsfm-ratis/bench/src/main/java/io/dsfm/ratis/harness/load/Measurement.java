@@ -19,7 +19,6 @@ public record Measurement(
     /** The fraction of results that must arrive in time for a rate to count as sustained. */
     private static final double SUSTAINED = 0.9;
 
-    /** Throughput in results per second. */
     public double perSecond() {
         return inTime / seconds;
     }

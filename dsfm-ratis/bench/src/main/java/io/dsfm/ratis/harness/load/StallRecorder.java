@@ -54,7 +54,6 @@ public final class StallRecorder {
         newestAnsweredDueNanos = startNanos - 1;
     }
 
-    /** Records a request that has been answered or has failed. */
     public synchronized void record(long dueNanos, long nowNanos, boolean isAnswered) {
         long waitNanos = Math.max(0, nowNanos - dueNanos);
         waits.recordValue(waitNanos);

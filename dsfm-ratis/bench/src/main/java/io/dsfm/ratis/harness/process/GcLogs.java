@@ -42,7 +42,6 @@ public record GcLogs(Path directory) {
         return longest;
     }
 
-    /** Copies the logs into another directory. */
     public void copyTo(Path target) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, FILES)) {
             for (Path file : files) {

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LineProcess {
 
-    /** The longest output line that is accepted. */
     public static final int MAX_LINE_BYTES = 64 << 20;
 
     private static final int MAX_QUEUED_LINES = 50_000;

@@ -59,7 +59,6 @@ public final class PeriodicPauses implements AutoCloseable {
         }
     }
 
-    /** The number of pauses so far. */
     public int count() {
         return spans.size();
     }

@@ -85,7 +85,6 @@ public record Axis(
                 title, nines, 0, to, ticks, value -> Numbers.fixed(value, 4).replaceFirst("\\.?0+$", "") + "%");
     }
 
-    /** Returns this axis with other labels. */
     public Axis withFormat(DoubleFunction<String> other) {
         return new Axis(title, scale, from, to, ticks, other);
     }

@@ -6,13 +6,11 @@ import java.util.Map;
 /** One element of a report's section. */
 public sealed interface Block permits Text, Table, Plot, Block.Items, Block.Tiles, Block.Shares, Block.Html {
 
-    /** Whether there is nothing to show. */
     boolean isEmpty();
 
     /** A bulleted list. */
     record Items(List<Text> items) implements Block {
 
-        /** A list whose items all have the same tone. */
         public static Items of(Text.Tone tone, List<String> items) {
             return new Items(items.stream().map(tone::of).toList());
         }

@@ -18,7 +18,6 @@ public final class Columns<T> {
         return this;
     }
 
-    /** Returns a table with one row per item. */
     public Table table(Collection<T> items) {
         Table table = new Table(headings.toArray(String[]::new));
         for (T item : items) {

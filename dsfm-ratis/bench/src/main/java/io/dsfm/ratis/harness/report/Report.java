@@ -51,7 +51,6 @@ public final class Report {
         return section(Layout.WIDE, heading, note, blocks);
     }
 
-    /** Adds a section with the given layout. */
     public Report section(Layout layout, String heading, String note, Block... blocks) {
         List<Block> shown =
                 Arrays.stream(blocks).filter(block -> !block.isEmpty()).toList();

@@ -17,7 +17,6 @@ public final class Series {
     public static final String TEAL = "#0d9488";
     public static final String GREY = "#9aa3b2";
 
-    /** How a series is drawn. */
     public enum Shape {
         LINE,
         /** A line with the area below it filled. */

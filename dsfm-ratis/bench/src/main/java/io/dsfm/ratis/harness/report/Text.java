@@ -7,7 +7,6 @@ package io.dsfm.ratis.harness.report;
  */
 public record Text(String value, Tone tone, String link) implements Block {
 
-    /** The emphasis of a text. */
     public enum Tone {
         PLAIN(""),
         GOOD("32"),
@@ -21,7 +20,6 @@ public record Text(String value, Tone tone, String link) implements Block {
             this.ansiCode = ansiCode;
         }
 
-        /** Returns a text in this tone. */
         public Text of(String value) {
             return new Text(value, this, "");
         }

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 /** The counter's variants. */
 public abstract sealed class CounterProvider implements StateMachineProvider {
 
-    /** The name of the application. */
     public static final String APPLICATION = "bench-counter";
 
     private static final int SPECIFICATION_VERSION = 1;

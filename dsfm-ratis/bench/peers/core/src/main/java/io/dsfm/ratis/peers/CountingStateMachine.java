@@ -28,7 +28,6 @@ public final class CountingStateMachine {
     /** The number of requests applied, and a digest of them and of what they have read. */
     public record State(long count, long digest) {
 
-        /** Encodes the state as an output. */
         public byte[] toBytes() {
             return ByteBuffer.allocate(OUTPUT_LENGTH)
                     .putLong(count)

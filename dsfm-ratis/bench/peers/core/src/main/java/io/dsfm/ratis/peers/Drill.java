@@ -37,7 +37,6 @@ public final class Drill {
 
     private static final long POLL_MILLIS = 20;
 
-    /** What an event does. */
     @FunctionalInterface
     public interface Action {
         void run() throws Exception;
@@ -151,7 +150,6 @@ public final class Drill {
         return nodes;
     }
 
-    /** Makes all running servers take a snapshot. */
     public void snapshot() throws IOException, InterruptedException {
         servers.snapshot(leaderLast());
     }
@@ -161,7 +159,6 @@ public final class Drill {
         servers.awaitCount(node, ledger::highestCount);
     }
 
-    /** Polls a condition until it holds. */
     public static void await(String what, Duration timeout, Callable<Boolean> condition) throws Exception {
         if (!Polling.until(timeout, POLL_MILLIS, condition::call)) {
             throw new TimeoutException("timed out waiting for " + what + ": seconds=" + timeout.toSeconds());

@@ -31,7 +31,6 @@ final class Ledger {
         skipsWork = skips;
     }
 
-    /** Sends the next request, and records its outcome. */
     CompletableFuture<byte[]> send(ClusterClient client) {
         byte[] request = nextRequest();
         return Sender.catching(() -> client.submit(request)).whenComplete((output, failure) -> {

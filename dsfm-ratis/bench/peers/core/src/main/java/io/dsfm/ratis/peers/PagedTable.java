@@ -78,7 +78,6 @@ final class PagedTable {
         return new ArrayList<>(pages);
     }
 
-    /** Reads every number. */
     long sum() {
         long sum = 0;
         for (byte[] page : pages) {

@@ -101,7 +101,6 @@ public final class ServerCluster implements AutoCloseable {
         servers.get(node).kill();
     }
 
-    /** Shuts the node down gracefully. */
     public void stop(Node node) throws IOException, InterruptedException {
         if (!operator.stop(node, servers.get(node))) {
             throw new IOException("a node did not stop in time: node=" + node.index());

@@ -13,7 +13,6 @@ import java.util.Map;
  */
 public record Setup(String name, Kind kind, Extent extent, String durability, Map<String, String> options) {
 
-    /** What a setup measures. */
     public enum Kind {
         /** Latency and throughput. */
         LOAD,

@@ -211,7 +211,6 @@ public record Summary(List<JsonNode> rows) {
         return Numbers.fixed(value, Math.abs(value) < 10 ? 1 : 0);
     }
 
-    /** The results of one setup. */
     record SetupRows(List<JsonNode> rows) {
 
         /** The rows of one measurement. An empty name selects all. */

@@ -10,7 +10,6 @@ import java.util.ServiceLoader;
  */
 public interface SystemUnderTest {
 
-    /** Finds a system on the class path. */
     static SystemUnderTest named(String name) {
         return ServiceLoader.load(SystemUnderTest.class).stream()
                 .map(ServiceLoader.Provider::get)

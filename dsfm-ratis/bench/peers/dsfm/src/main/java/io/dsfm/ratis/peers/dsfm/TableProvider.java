@@ -71,7 +71,6 @@ public abstract sealed class TableProvider implements StateMachineProvider {
         }
     }
 
-    /** Also implements {@link Freezable}. */
     public static final class Frozen extends TableProvider {
         /** For {@link java.util.ServiceLoader}. */
         public Frozen() {

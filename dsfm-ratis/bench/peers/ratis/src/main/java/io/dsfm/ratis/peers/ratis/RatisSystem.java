@@ -66,7 +66,6 @@ public abstract class RatisSystem implements SystemUnderTest {
         return "ratis-" + rpcType.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Ratis over gRPC. */
     public static final class Grpc extends RatisSystem {
         public Grpc() {
             super(SupportedRpcType.GRPC);
