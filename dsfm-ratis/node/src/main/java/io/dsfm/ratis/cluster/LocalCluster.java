@@ -139,13 +139,12 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private static void moveAside(Path directory) {
-        int suffix = 1;
-        while (Files.exists(directory.resolveSibling(directory.getFileName() + "-before-" + suffix))) {
-            suffix++;
-        }
         try {
-            if (Files.exists(directory)) {
-                Files.move(directory, directory.resolveSibling(directory.getFileName() + "-before-" + suffix));
+            for (int suffix = 1; Files.exists(directory); suffix++) {
+                Path aside = directory.resolveSibling(directory.getFileName() + "-before-" + suffix);
+                if (!Files.exists(aside)) {
+                    Files.move(directory, aside);
+                }
             }
         } catch (IOException e) {
             throw new ClusterException("cannot rename the directory of a removed node: directory=" + directory, e);

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -25,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,22 +70,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory open(NodeConfig config, int specificationVersion)
             throws ConfigException, DamagedDataException {
-        Path path = config.dataDirectory();
-        FileChannel lock = null;
-        boolean opened = false;
-        try {
-            Directories.create(path);
-            lock = lock(config);
-            claim(config, identity(config, specificationVersion));
-            opened = true;
-            return new DataDirectory(path, lock);
-        } catch (IOException e) {
-            throw unusable(config, e);
-        } finally {
-            if (!opened && lock != null) {
-                closeQuietly(lock);
-            }
-        }
+        return new DataDirectory(config.dataDirectory(), lock(config, () -> claim(config, specificationVersion)));
     }
 
     /**
@@ -94,19 +78,10 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory join(NodeConfig config, int specificationVersion)
             throws ConfigException, DamagedDataException {
-        DataDirectory joined = open(config, specificationVersion);
-        boolean isMarked = false;
-        try {
-            DataIdentity.onMembersChanged(joined.path(), voters(config));
-            isMarked = true;
-            return joined;
-        } catch (IOException e) {
-            throw unusable(config, e);
-        } finally {
-            if (!isMarked) {
-                joined.close();
-            }
-        }
+        return new DataDirectory(config.dataDirectory(), lock(config, () -> {
+            claim(config, specificationVersion);
+            DataIdentity.onMembersChanged(config.dataDirectory(), voters(config));
+        }));
     }
 
     /** Returns the application version of the stored data, or {@code own} if there is none. */
@@ -131,23 +106,18 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    static ConfigException unusable(NodeConfig config, IOException e) {
+    private static ConfigException unusable(NodeConfig config, IOException e) {
         return refused(config, "cannot be used (" + reason(e) + ")", "a directory that this user can write to");
     }
 
     /** Reports another process that holds the directory lock. Such a process probably holds the node's ports too. */
     public static Optional<Problem> findOtherProcess(NodeConfig config) {
         Path file = config.dataDirectory().resolve(LOCK_FILE);
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
+
         try (FileChannel channel = LockedFiles.open(file, READ, WRITE)) {
-            if (channel == null) {
-                return Optional.of(inUseHere(config));
-            }
-            return tryLock(channel) ? Optional.empty() : Optional.of(inUse(config, channel));
+            return tryLock(config, channel);
         } catch (IOException e) {
-            return Optional.empty(); // open() will report the error
+            return Optional.empty(); // the directory is new, or open() will report the error
         }
     }
 
@@ -182,46 +152,46 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Locks the directory. The lock belongs to the channel, so the OS releases it however the process exits. */
-    static FileChannel lock(NodeConfig config) throws IOException, ConfigException {
-        Path file = config.dataDirectory().resolve(LOCK_FILE);
-        FileChannel channel = LockedFiles.open(file, CREATE, READ, WRITE);
-        if (channel == null) {
-            throw new ConfigException(inUseHere(config));
-        }
-        boolean locked = false;
+    interface Preparation {
+        void run() throws IOException, ConfigException, DamagedDataException;
+    }
+
+    /** Creates, locks and prepares the directory. The OS releases the channel's lock however the process exits. */
+    static FileChannel lock(NodeConfig config, Preparation preparation) throws ConfigException, DamagedDataException {
+        FileChannel channel = null;
+        boolean isPrepared = false;
         try {
-            locked = tryLock(channel);
-            if (!locked) {
-                throw new ConfigException(inUse(config, channel));
+            Directories.create(config.dataDirectory());
+            channel = LockedFiles.open(config.dataDirectory().resolve(LOCK_FILE), CREATE, READ, WRITE);
+            Optional<Problem> inUse = tryLock(config, channel);
+            if (inUse.isPresent()) {
+                throw new ConfigException(inUse.get());
             }
             channel.truncate(0);
             channel.write(ByteBuffer.wrap((ProcessHandle.current().pid() + "\n").getBytes(UTF_8)), 0);
+            preparation.run();
+            isPrepared = true;
             return channel;
+        } catch (IOException e) {
+            throw unusable(config, e);
         } finally {
-            if (!locked) {
-                closeQuietly(channel);
+            if (!isPrepared) {
+                CloseHelper.quietClose(channel);
             }
         }
     }
 
-    private static Problem inUse(NodeConfig config, FileChannel channel) throws IOException {
-        return problem(
-                config,
-                "is in use by another process" + holder(channel),
-                "a separate directory for each node; stop the other process first if it is the same node");
-    }
-
-    private static Problem inUseHere(NodeConfig config) {
-        return problem(config, "is already in use in this process", "a separate directory for each node");
-    }
-
-    private static boolean tryLock(FileChannel channel) throws IOException {
-        try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            return false; // held within this process
+    /** Takes the lock, or says who has it. The channel is null if this process has the file open already. */
+    private static Optional<Problem> tryLock(NodeConfig config, @Nullable FileChannel channel) throws IOException {
+        String accepted = "a separate directory for each node";
+        if (channel == null) {
+            return Optional.of(problem(config, "is already in use in this process", accepted));
         }
+        if (LockedFiles.tryLock(channel, false)) {
+            return Optional.empty();
+        }
+        accepted += "; stop the other process first if it is the same node";
+        return Optional.of(problem(config, "is in use by another process" + holder(channel), accepted));
     }
 
     private static String holder(FileChannel channel) throws IOException {
@@ -231,8 +201,9 @@ public final class DataDirectory implements AutoCloseable {
         return pid.matches("[0-9]+") ? ", pid " + pid : "";
     }
 
-    private static void claim(NodeConfig config, DataIdentity own)
+    private static void claim(NodeConfig config, int specificationVersion)
             throws IOException, ConfigException, DamagedDataException {
+        DataIdentity own = identity(config, specificationVersion);
         Path path = config.dataDirectory();
         DataIdentity stored = requireUsable(config, own);
         if (stored == null
@@ -314,29 +285,28 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static void requireUnused(NodeConfig config) throws IOException, ConfigException, DamagedDataException {
-        try (Stream<Path> files = Files.list(config.dataDirectory())) {
-            List<String> foreign = files.map(file -> file.getFileName().toString())
-                    .filter(name -> !UNUSED_FILES.contains(name))
-                    .sorted()
-                    .toList();
-            if (foreign.contains(RestoredDirectory.UNFINISHED)) {
-                throw refused(
-                        config,
-                        "holds an incomplete restore",
-                        "an empty directory; or run 'dsfm restore' again to start over");
-            }
-            if (foreign.stream().anyMatch(NODE_FILES::contains)) {
-                throw new DamagedDataException(
-                        config.dataDirectory().resolve(DataIdentity.FILE),
-                        "the file is missing, but other node data exists: " + String.join(", ", foreign),
-                        "copy the file from another node and change its 'node' line");
-            }
-            if (!foreign.isEmpty()) {
-                throw refused(
-                        config,
-                        "holds unrelated files, such as " + foreign.get(0),
-                        "an empty directory, or one that this node has used before");
-            }
+        List<String> foreign = FileTree.list(config.dataDirectory(), "*").stream()
+                .map(file -> file.getFileName().toString())
+                .filter(name -> !UNUSED_FILES.contains(name))
+                .sorted()
+                .toList();
+        if (foreign.contains(RestoredDirectory.UNFINISHED)) {
+            throw refused(
+                    config,
+                    "holds an incomplete restore",
+                    "an empty directory; or run 'dsfm restore' again to start over");
+        }
+        if (foreign.stream().anyMatch(NODE_FILES::contains)) {
+            throw new DamagedDataException(
+                    config.dataDirectory().resolve(DataIdentity.FILE),
+                    "the file is missing, but other node data exists: " + String.join(", ", foreign),
+                    "copy the file from another node and change its 'node' line");
+        }
+        if (!foreign.isEmpty()) {
+            throw refused(
+                    config,
+                    "holds unrelated files, such as " + foreign.get(0),
+                    "an empty directory, or one that this node has used before");
         }
     }
 
@@ -360,13 +330,5 @@ public final class DataDirectory implements AutoCloseable {
             return missing.getFile() + " cannot be created";
         }
         return String.valueOf(e.getMessage());
-    }
-
-    static void closeQuietly(FileChannel channel) {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            // the caller is already reporting an earlier failure
-        }
     }
 }

@@ -2,6 +2,7 @@ package io.dsfm.ratis.directory;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
@@ -32,6 +33,14 @@ final class LockedFiles {
         FileChannel channel = FileChannel.open(file, options);
         OPEN.put(identity(file), channel);
         return channel;
+    }
+
+    static boolean tryLock(FileChannel channel, boolean isShared) throws IOException {
+        try {
+            return channel.tryLock(0, Long.MAX_VALUE, isShared) != null;
+        } catch (OverlappingFileLockException e) {
+            return false; // held within this process
+        }
     }
 
     private static Object identity(Path file) throws IOException {

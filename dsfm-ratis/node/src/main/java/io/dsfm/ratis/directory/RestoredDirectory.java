@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.NodeConfig;
 import java.io.IOException;
@@ -51,11 +50,7 @@ public final class RestoredDirectory implements AutoCloseable {
      */
     public static RestoredDirectory begin(NodeConfig config) throws ConfigException, DamagedDataException {
         Path path = config.dataDirectory();
-        FileChannel lock = null;
-        boolean isBegun = false;
-        try {
-            Directories.create(path);
-            lock = DataDirectory.lock(config);
+        return new RestoredDirectory(config, DataDirectory.lock(config, () -> {
             if (Files.exists(path.resolve(DataIdentity.FILE))) {
                 throw DataDirectory.refused(
                         config, "already holds a node's data", "an empty directory; move the data aside and keep it");
@@ -66,15 +61,7 @@ public final class RestoredDirectory implements AutoCloseable {
             DataDirectory.requireUnused(config);
             FileChannel.open(path.resolve(UNFINISHED), CREATE, WRITE).close();
             DurableFile.force(path);
-            isBegun = true;
-            return new RestoredDirectory(config, lock);
-        } catch (IOException e) {
-            throw DataDirectory.unusable(config, e);
-        } finally {
-            if (!isBegun && lock != null) {
-                DataDirectory.closeQuietly(lock);
-            }
-        }
+        }));
     }
 
     /** Whether a restore into this directory was interrupted. */

@@ -5,7 +5,6 @@ import static java.nio.file.StandardOpenOption.READ;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -37,9 +36,7 @@ public final class StoppedDirectory implements Closeable {
         }
         boolean isHeld = false;
         try {
-            isHeld = channel.tryLock(0, Long.MAX_VALUE, true) != null; // a shared lock needs no write access
-        } catch (OverlappingFileLockException e) {
-            // held within this process
+            isHeld = LockedFiles.tryLock(channel, true); // a shared lock needs no write access
         } finally {
             if (!isHeld) {
                 channel.close();

@@ -1,11 +1,10 @@
 package io.dsfm.ratis.disk;
 
+import io.dsfm.ratis.directory.FileTree;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -92,13 +91,10 @@ public final class StepwiseTruncation {
 
     /** A file without a name cannot be opened again, so the answer stays true. */
     private boolean isUnused() throws IOException {
-        int unlinkedUses = 0;
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
-            for (Path process : processes) {
-                unlinkedUses += unlinkedUsesBy(process);
-            }
-        }
-        if (unlinkedUses != 1) {
+        if (FileTree.list(PROCESSES, "[0-9]*").stream()
+                        .mapToLong(this::unlinkedUsesBy)
+                        .sum()
+                != 1) {
             return false;
         }
         try (FileLock lock = channel.tryLock()) {
@@ -109,16 +105,14 @@ public final class StepwiseTruncation {
     }
 
     /** Counts a process's descriptors of the file, provided that no name is left for it. */
-    private int unlinkedUsesBy(Path process) {
-        int uses = 0;
-        try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(process.resolve("fd"))) {
-            for (Path descriptor : descriptors) {
-                uses += isUnlinkedUse(descriptor) ? 1 : 0;
-            }
-        } catch (IOException | DirectoryIteratorException e) {
-            // The process has exited, or belongs to another user.
+    private long unlinkedUsesBy(Path process) {
+        try {
+            return FileTree.list(process.resolve("fd"), "*").stream()
+                    .filter(this::isUnlinkedUse)
+                    .count();
+        } catch (IOException e) {
+            return 0; // the process has exited, or belongs to another user
         }
-        return uses;
     }
 
     private boolean isUnlinkedUse(Path descriptor) {

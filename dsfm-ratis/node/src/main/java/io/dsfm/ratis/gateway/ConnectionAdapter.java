@@ -34,6 +34,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
 
+    /** This many connections over the limit get an error message. Any more are closed silently. */
+    private static final int REJECTED_MAX = 256;
+
     private final Channel channel;
     private final FrameDecoder decoder;
     private final GatewayContext gateway;
@@ -67,20 +70,23 @@ final class ConnectionAdapter extends SimpleChannelInboundHandler<ClientFrame> {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         long handshakeNanos = gateway.timeouts().handshake().toNanos();
-        switch (gateway.connections().add(this)) {
-            case ACCEPTED ->
-                context.executor().schedule(this::onHandshakeTimeout, handshakeNanos, TimeUnit.NANOSECONDS);
-            case FULL ->
-                goodbye(
-                        GoodbyeReason.TOO_MANY_CONNECTIONS,
-                        "too many connections: connections=" + gateway.limits().connections());
-            case OVERRUN -> context.close();
+        int limit = gateway.limits().connections();
+        int excess = gateway.connectionCount().incrementAndGet() - limit;
+        gateway.connections().add(this);
+        if (excess <= 0) {
+            context.executor().schedule(this::onHandshakeTimeout, handshakeNanos, TimeUnit.NANOSECONDS);
+        } else if (excess <= REJECTED_MAX) {
+            goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, "too many connections: connections=" + limit);
+        } else {
+            context.close();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        gateway.connections().remove(this);
+        if (gateway.connections().remove(this)) {
+            gateway.connectionCount().decrementAndGet();
+        }
         sink.onClosed();
         requests.onClosed();
         subscriptions.onClosed();

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,18 +69,19 @@ public final class Gateway implements AutoCloseable {
             @Nullable NodeTls tls,
             MetricRegistry metrics) {
         this.tls = tls;
-        Connections connections = new Connections(limits.connections());
-        SendBudget budget = SendBudget.ofMemory(connections.count()::get);
+        AtomicInteger connections = new AtomicInteger();
+        SendBudget budget = SendBudget.ofMemory(connections::get);
         context = new GatewayContext(
                 node,
                 transport,
                 tls == null ? channel -> Caller.ANYBODY : tls::caller,
                 limits,
                 timeouts,
+                ConcurrentHashMap.newKeySet(),
                 connections,
                 new ConcurrentHashMap<>(),
                 budget,
-                new GatewayMetrics(metrics, connections.count(), budget),
+                new GatewayMetrics(metrics, connections, budget),
                 new Denials(metrics),
                 new RateLimitedWarning());
         this.transport = transport;
@@ -93,7 +95,7 @@ public final class Gateway implements AutoCloseable {
     }
 
     public int connections() {
-        return context.connections().count().get();
+        return context.connectionCount().get();
     }
 
     public Denials denials() {

@@ -5,7 +5,9 @@ import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.Channel;
+import java.util.Set;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
@@ -13,6 +15,7 @@ import java.util.function.Function;
  *
  * @param transport connects to other members, for tunnels
  * @param callers identifies the client of a connection after its handshake
+ * @param connectionCount the size of {@code connections}, which is exact even while several are being added
  * @param owners each client's most recent connection, which receives its results
  * @param budget the send buffer limit across connections
  * @param warning rate-limits the log messages about disconnected clients
@@ -23,7 +26,8 @@ record GatewayContext(
         Function<Channel, Caller> callers,
         NodeConfig.Limits limits,
         NodeConfig.Timeouts timeouts,
-        Connections connections,
+        Set<ConnectionAdapter> connections,
+        AtomicInteger connectionCount,
         ConcurrentMap<ClientKey, Connection> owners,
         SendBudget budget,
         GatewayMetrics metrics,

@@ -16,7 +16,6 @@ import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.OpenSession;
 import io.dsfm.ratis.proto.Refusal;
-import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SkipRequest;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface NodeService {
 
-    /** Returns the handshake response. */
+    /** Returns the handshake response, to which the gateway adds the protocol version and its limits. */
     Welcome welcome();
 
     /** Returns the leader as far as this node knows. */
@@ -58,19 +57,14 @@ public interface NodeService {
     int submit(Requests requests, OutcomeSink sink);
 
     /** Returns why this leader must refuse every idempotency key, or null if it need not or is not the leader. */
-    default @Nullable String whyNoKeys() {
-        return null;
-    }
+    @Nullable
+    String whyNoKeys();
 
     /** Returns the refusal of an input with a caller, or null if every member can read one. */
-    default Refusal.@Nullable Builder refusalOfCallers() {
-        return null;
-    }
+    Refusal.@Nullable Builder refusalOfCallers();
 
     /** See {@link CallerPolicy#ofConnection}. */
-    default Caller identify(Caller client) {
-        return client;
-    }
+    Caller identify(Caller client);
 
     /** Whether this node records callers. */
     default boolean hasCallers() {
@@ -78,9 +72,7 @@ public interface NodeService {
     }
 
     /** See {@link CallerPolicy#isGenuine}. */
-    default boolean isGenuine(String voucher) {
-        return false;
-    }
+    boolean isGenuine(String voucher);
 
     /** Returns why {@link #submit} refused a request. */
     Refusal refusal();
@@ -129,9 +121,7 @@ public interface NodeService {
     record DatedAnswer(byte[] answer, long ageNanos) {}
 
     /** Queries the local state on a non-voting node. On a voter, behaves like {@link #query}. */
-    default CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
-        return query(caller, query).thenApply(answer -> new DatedAnswer(answer, 0));
-    }
+    CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query);
 
     /**
      * Subscribes the sink to the result stream, with the request's initial credit. The response is
@@ -150,83 +140,56 @@ public interface NodeService {
     CompletableFuture<Status> status();
 
     /** Returns the status without its expensive parts, the digests and metrics. */
-    default CompletableFuture<Status> glance() {
-        return status();
-    }
+    CompletableFuture<Status> glance();
 
     /** Describes how far a long command has got. Polled while its future is incomplete. */
-    default CommandProgress progress(ClientFrame command) {
-        return CommandProgress.newBuilder().setActivity("running").build();
-    }
+    CommandProgress progress(ClientFrame command);
 
     /** Takes a snapshot and compacts the log up to it. */
     CompletableFuture<SnapshotTaken> snapshot();
 
     /** Changes the membership. Completes when the change is done, or fails with {@link RefusedException}. */
-    default CompletableFuture<Void> changeMember(MemberRequest request) {
-        return CompletableFuture.failedFuture(
-                new RefusedException(RefusalReason.FAILED, "this node does not support membership changes"));
-    }
+    CompletableFuture<Void> changeMember(MemberRequest request);
 
-    default CompletableFuture<TablePage> readTables(TableRequest request) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot read tables"));
-    }
+    CompletableFuture<TablePage> readTables(TableRequest request);
 
     /** Starts a backup or returns its next chunk. */
     CompletableFuture<BackupPiece> backup(BackupRequest request);
 
     /** Returns the differences that the node's shadows have found. */
-    default CompletableFuture<Differences> differences() {
-        return CompletableFuture.completedFuture(Differences.getDefaultInstance());
-    }
+    CompletableFuture<Differences> differences();
 
     /** Returns which application version executed which entries. */
-    default CompletableFuture<VersionHistory> history(HistoryRequest request) {
-        return CompletableFuture.completedFuture(VersionHistory.getDefaultInstance());
-    }
+    CompletableFuture<VersionHistory> history(HistoryRequest request);
 
     /** Checks whether the node could switch to another version of the application. */
-    default CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby) {
-        return CompletableFuture.failedFuture(
-                new UnsupportedOperationException("this node does not support version changes"));
-    }
+    CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby);
 
     /** Switches the group to another version of the application. */
-    default CompletableFuture<Activated> activate(int version, long jar) {
-        return CompletableFuture.failedFuture(
-                new UnsupportedOperationException("this node does not support version changes"));
-    }
+    CompletableFuture<Activated> activate(int version, long jar);
 
     /** Carries out one step of skipping an input, and returns why it must not be skipped, or an empty string. */
-    default CompletableFuture<String> skip(SkipRequest request) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot skip inputs"));
-    }
+    CompletableFuture<String> skip(SkipRequest request);
 
     /** Transfers leadership. Completes when the target node is the leader. */
     CompletableFuture<Void> transfer(String node);
 
     /** Reads a page of requests from the committed log. */
-    default CompletableFuture<LoggedInputs> inputs(long fromIndex) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node has no log"));
-    }
+    CompletableFuture<LoggedInputs> inputs(long fromIndex);
 
     /** Lets this node bootstrap the group for a short time, if all voters are empty. */
-    default void permitBootstrap() {}
+    void permitBootstrap();
 
     /** Records or cancels the announcement that this node is about to be stopped. */
-    default void onStopNotice(StopNotice notice) {}
+    void onStopNotice(StopNotice notice);
 
     /**
      * Returns the address to which a client may have a tunnel.
      *
      * @throws RefusedException if it is not a member's client address, or this node opens no tunnels
      */
-    default HostPort tunnelTarget(String address) {
-        throw new RefusedException(RefusalReason.INVALID, "that node opens no tunnels");
-    }
+    HostPort tunnelTarget(String address);
 
     /** Carries out one step of a deploy. {@code sender} describes the caller for the log. */
-    default CompletableFuture<DeployReply> deploy(DeployRequest request, String sender) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node does not support deploys"));
-    }
+    CompletableFuture<DeployReply> deploy(DeployRequest request, String sender);
 }

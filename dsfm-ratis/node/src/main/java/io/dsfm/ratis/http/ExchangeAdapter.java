@@ -85,7 +85,7 @@ final class ExchangeAdapter extends ChannelInboundHandlerAdapter {
         waiting.clear();
         if (listener != null) {
             listener.feed.unsubscribe(listener);
-            connections.onListenerGone();
+
             listener = null;
         }
     }
@@ -272,11 +272,11 @@ final class ExchangeAdapter extends ChannelInboundHandlerAdapter {
         }
         String origin = request.headers().get(HttpHeaderNames.ORIGIN, "");
         boolean mayListen = site.mayListen().test(origin);
-        if (!connections.tryListen()) {
+        if (!connections.tryListen(context.channel())) {
             answer(context, HttpReply.text(503, "too many event subscribers: limit=" + HttpConnections.LISTENERS_MAX));
             return;
         }
-        listener = new Listener(context, feed); // from here on, closing the connection frees the slot
+        listener = new Listener(context, feed);
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, EVENTS);
         addCommon(response.headers());

@@ -22,7 +22,7 @@ final class HttpConnections {
     private final Set<Channel> idle = new LinkedHashSet<>();
 
     private final Set<Channel> busy = new HashSet<>();
-    private int listeners;
+    private final Set<Channel> listeners = new HashSet<>();
 
     /** Adds a connection as idle, or returns false if all slots are busy. */
     boolean tryAdd(Channel channel) {
@@ -50,19 +50,12 @@ final class HttpConnections {
     }
 
     /** Takes a subscriber slot, if one is free. */
-    boolean tryListen() {
-        if (listeners >= LISTENERS_MAX) {
-            return false;
-        }
-        listeners++;
-        return true;
-    }
-
-    void onListenerGone() {
-        listeners--;
+    boolean tryListen(Channel channel) {
+        return listeners.size() < LISTENERS_MAX && listeners.add(channel);
     }
 
     void onClosed(Channel channel) {
+        listeners.remove(channel);
         idle.remove(channel);
         busy.remove(channel);
     }

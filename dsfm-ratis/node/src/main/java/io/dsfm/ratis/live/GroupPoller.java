@@ -7,11 +7,11 @@ import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.tls.ClientTls;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -82,8 +82,8 @@ final class GroupPoller implements EventFeed {
     /** The polling state from the first subscription until the last subscriber leaves. */
     private final class Polling {
 
-        /** In member order. Replaced by one thread at a time. */
-        private volatile Map<NodeConfig.Member, Watched> nodes = Map.of();
+        /** Changed by one thread at a time. */
+        private final Map<NodeConfig.Member, Watched> nodes = new ConcurrentHashMap<>();
 
         private final ScheduledExecutorService executor =
                 Executors.newScheduledThreadPool(THREADS, Daemons.named("dsfm-live"));
@@ -104,22 +104,16 @@ final class GroupPoller implements EventFeed {
             repeat(this::publish, FIRST_EVENT_MILLIS);
         }
 
-        private void updateMembers(NodeConfig now) {
-            Map<NodeConfig.Member, Watched> before = nodes;
-            if (List.copyOf(before.keySet()).equals(now.members())) {
-                return;
-            }
-            Map<NodeConfig.Member, Watched> next = new LinkedHashMap<>();
-            for (NodeConfig.Member member : now.members()) {
-                Watched known = before.get(member);
-                next.put(member, known == null ? watch(member, now) : known);
-            }
-            before.forEach((member, watched) -> {
-                if (!next.containsKey(member)) {
-                    watched.end();
+        /** Starts and ends polls as the members change, and returns the pollers in member order. */
+        private List<NodePoller> updateMembers(NodeConfig now) {
+            for (NodeConfig.Member member : nodes.keySet()) {
+                if (!now.members().contains(member)) {
+                    nodes.remove(member).end();
                 }
-            });
-            nodes = next;
+            }
+            return now.members().stream()
+                    .map(member -> nodes.computeIfAbsent(member, added -> watch(added, now)).node)
+                    .toList();
         }
 
         private Watched watch(NodeConfig.Member member, NodeConfig now) {
@@ -144,9 +138,7 @@ final class GroupPoller implements EventFeed {
 
         private void publish() {
             NodeConfig now = config.get();
-            updateMembers(now);
-            List<NodePoller> pollers =
-                    nodes.values().stream().map(Watched::node).toList();
+            List<NodePoller> pollers = updateMembers(now);
             Status self = own.get().join();
             byte[] event = GroupJson.event(now, pollers, self, results == null ? null : results.get());
             sinks.forEach(sink -> sink.accept(event));

@@ -44,7 +44,6 @@ import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.tls.Caller;
-import io.dsfm.ratis.wire.WireProtocol;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -89,15 +88,11 @@ final class NodeBackend implements NodeService {
     @Override
     public Welcome welcome() {
         return Welcome.newBuilder()
-                .setProtocolVersion(WireProtocol.VERSION)
                 .setGroup(parts.config.group())
                 .setGroupIdentity(parts.join.groupIdText())
                 .setNode(parts.config.node())
                 .setApplication(parts.config.application())
                 .setSpecificationVersion(parts.versions.version())
-                .setMaxFrameBytes(
-                        WireProtocol.clientFrameBytes(parts.config.limits().inputBytes()))
-                .setMaxInputBytes(parts.config.limits().inputBytes())
                 .setSupportsInputs(true)
                 .setSupportsKeys(true)
                 .setSupportsVouchers(true)
@@ -250,7 +245,7 @@ final class NodeBackend implements NodeService {
                 CommandProgress.newBuilder().setActivity("checking the jar").build();
             case TRY_VERSION -> parts.versions.trialProgress();
             case ACTIVATE -> parts.versions.activationProgress();
-            default -> NodeService.super.progress(command);
+            default -> CommandProgress.newBuilder().setActivity("running").build();
         };
     }
 

@@ -157,7 +157,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
         }
         parts.leaderChanges.onLeaderChanged(leader.getNode());
         parts.execution.release().announce(leader);
-        parts.ports.onLeaderChanged(leader);
+        parts.ports.ifOpen(gateway -> gateway.onLeaderChanged(leader));
         parts.inputPath.signal();
     }
 

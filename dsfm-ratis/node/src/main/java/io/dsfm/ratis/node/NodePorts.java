@@ -15,14 +15,10 @@ import io.dsfm.ratis.node.backup.BackupSender;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.monitoring.NodePages;
 import io.dsfm.ratis.node.request.LogCompatibility;
-import io.dsfm.ratis.node.status.DataStatus;
-import io.dsfm.ratis.node.status.GroupStatus;
-import io.dsfm.ratis.node.status.HealthStatus;
 import io.dsfm.ratis.node.status.LatestResults;
 import io.dsfm.ratis.node.status.StatusReader;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.preflight.ExposureCheck;
-import io.dsfm.ratis.proto.Leader;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.wire.Transport;
 import java.io.UncheckedIOException;
@@ -30,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -174,57 +171,23 @@ final class NodePorts {
                 () -> parts.join.identity() == JoinState.NO_IDENTITY && parts.store.latest() == null);
     }
 
-    private StatusReader statusReader(NodeParts parts, LogCompatibility compatibility) {
-        PeerParts peers = parts.peers;
-        HealthStatus health = new HealthStatus(
-                parts.readiness, parts.stopNotices, parts.join, parts.surroundings.tls(), peers.rivals);
-        DataStatus data = new DataStatus(parts.versions, parts.store, parts.snapshotProblems, parts.skips);
-        GroupStatus group =
-                new GroupStatus(parts.config, parts.log, parts.members, peers.changes, peers.catchUp, parts.learners);
-        Consumer<Status.Builder> clients =
-                status -> describeClients(status.addAllWarnings(parts.unknownMethods()), parts.config, compatibility);
-        List<Consumer<Status.Builder>> sections = List.of(health::describe, clients, data::describe, group::describe);
+    private static StatusReader statusReader(NodeParts parts, LogCompatibility compatibility) {
+        Consumer<Status.Builder> sections = new StatusSections(parts, compatibility)::describe;
         return new StatusReader(parts.log, parts.execution, parts.digests, parts.shadows, parts.metrics, sections);
     }
 
-    private void describeClients(Status.Builder status, NodeConfig config, LogCompatibility compatibility) {
-        Gateway open = gateway;
-        if (open != null) {
-            status.setConnections(open.connections())
-                    .setDenials(open.denials().count())
-                    .setLastDenial(open.denials().last());
-        }
-        if (config.tls() != null && !config.tls().permissions().isEmpty() && !compatibility.supportsOwners()) {
-            status.addWarnings(
-                    "clients may use each other's ids until this node has seen every other node on a version that"
-                            + " enforces ownership: upgrade the nodes that run version 0.1");
-        }
-    }
-
-    void onLeaderChanged(Leader leader) {
-        Gateway open = gateway;
-        if (open != null) {
-            open.onLeaderChanged(leader);
-        }
+    void ifOpen(Consumer<Gateway> action) {
+        Optional.ofNullable(gateway).ifPresent(action);
     }
 
     /** Sends each client a new welcome. Does not block. */
     void onMembersChanged() {
-        Gateway open = gateway;
-        if (open != null) {
-            open.onMembersChanged();
-        }
+        ifOpen(Gateway::onMembersChanged);
     }
 
     /** Closes everything except the API port and the client port, which the caller closes first. */
     void close() {
-        HttpPort open = http;
-        if (open != null) {
-            open.close();
-        }
-        BackupSender sender = backups;
-        if (sender != null) {
-            sender.close();
-        }
+        Optional.ofNullable(http).ifPresent(HttpPort::close);
+        Optional.ofNullable(backups).ifPresent(BackupSender::close);
     }
 }

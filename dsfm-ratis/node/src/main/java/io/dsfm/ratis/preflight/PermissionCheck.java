@@ -1,14 +1,14 @@
 package io.dsfm.ratis.preflight;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.directory.FileTree;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.regex.Pattern;
 
 /**
@@ -27,49 +27,28 @@ public final class PermissionCheck {
 
     /** Fails on the first file in the data directory that lacks a required permission. */
     public static void require(NodeConfig config) throws ConfigException {
-        Path[] denied = new Path[1];
         try {
-            Files.walkFileTree(config.dataDirectory().toRealPath(), new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
-                    boolean isAccessible = Files.isReadable(directory)
-                            && Files.isExecutable(directory)
-                            && (Files.isWritable(directory) || isLostAndFound(directory));
-                    return check(directory, isAccessible);
-                }
-
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    return check(file, isUsable(file));
-                }
-
-                @Override
-                public FileVisitResult visitFileFailed(Path file, IOException failure) {
-                    // The file may have been deleted concurrently. If it still exists, a permission is missing.
-                    return check(file, !Files.exists(file) || isLostAndFound(file));
-                }
-
-                private FileVisitResult check(Path path, boolean isUsable) {
-                    denied[0] = isUsable ? null : path;
-                    return isUsable ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
-                }
-            });
+            require(config, config.dataDirectory().toRealPath());
         } catch (IOException e) {
-            return; // not a permission problem; the next reader of the files reports it
-        }
-        if (denied[0] != null) {
-            throw refused(config, denied[0]);
+            // Not a permission problem. The next reader of the files reports it.
         }
     }
 
-    private static boolean isUsable(Path file) {
-        boolean isWritten = WRITTEN.matcher(String.valueOf(file.getFileName())).matches();
-        return Files.isReadable(file) && (!isWritten || Files.isWritable(file));
-    }
-
-    /** A file system's {@code lost+found} directory is readable only by root. */
-    private static boolean isLostAndFound(Path directory) {
-        return directory.endsWith("lost+found");
+    private static void require(NodeConfig config, Path path) throws ConfigException, IOException {
+        boolean isDirectory = Files.isDirectory(path, NOFOLLOW_LINKS);
+        boolean isUsable = Files.isReadable(path)
+                && (isDirectory
+                        ? Files.isExecutable(path) && Files.isWritable(path)
+                        : !WRITTEN.matcher(path.getFileName().toString()).matches() || Files.isWritable(path));
+        // A file system's lost+found is readable only by root, and a file may have been deleted concurrently.
+        if (!isUsable && !path.endsWith("lost+found") && Files.exists(path, NOFOLLOW_LINKS)) {
+            throw refused(config, path);
+        }
+        if (isUsable && isDirectory) {
+            for (Path entry : FileTree.list(path, "*")) {
+                require(config, entry);
+            }
+        }
     }
 
     private static ConfigException refused(NodeConfig config, Path path) {

@@ -3,9 +3,17 @@ package io.dsfm.ratis.gateway;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.proto.Activated;
 import io.dsfm.ratis.proto.BackupPiece;
 import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.proto.DeployReply;
+import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.proto.Differences;
+import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.proto.Member;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
@@ -15,11 +23,18 @@ import io.dsfm.ratis.proto.Outcome;
 import io.dsfm.ratis.proto.Refusal;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SessionOpened;
+import io.dsfm.ratis.proto.SkipRequest;
 import io.dsfm.ratis.proto.SnapshotTaken;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.proto.StopNotice;
 import io.dsfm.ratis.proto.Submit;
 import io.dsfm.ratis.proto.Subscribe;
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.ratis.proto.TableRequest;
+import io.dsfm.ratis.proto.VersionHistory;
+import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
+import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
 import io.dsfm.ratis.wire.SocketTransport;
 import java.net.InetAddress;
@@ -373,5 +388,88 @@ public final class FakeNode implements NodeService, AutoCloseable {
         if (closing != null) {
             closing.close();
         }
+    }
+
+    @Override
+    public @Nullable String whyNoKeys() {
+        return null;
+    }
+
+    @Override
+    public Refusal.@Nullable Builder refusalOfCallers() {
+        return null;
+    }
+
+    @Override
+    public Caller identify(Caller client) {
+        return client;
+    }
+
+    @Override
+    public boolean isGenuine(String voucher) {
+        return false;
+    }
+
+    @Override
+    public CompletableFuture<DatedAnswer> queryHere(String caller, byte[] query) {
+        return query(caller, query).thenApply(answer -> new DatedAnswer(answer, 0));
+    }
+
+    @Override
+    public CompletableFuture<Status> glance() {
+        return status();
+    }
+
+    @Override
+    public CommandProgress progress(ClientFrame command) {
+        return CommandProgress.newBuilder().setActivity("running").build();
+    }
+
+    @Override
+    public CompletableFuture<TablePage> readTables(TableRequest request) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot read tables"));
+    }
+
+    @Override
+    public CompletableFuture<Differences> differences() {
+        return CompletableFuture.completedFuture(Differences.getDefaultInstance());
+    }
+
+    @Override
+    public CompletableFuture<VersionHistory> history(HistoryRequest request) {
+        return CompletableFuture.completedFuture(VersionHistory.getDefaultInstance());
+    }
+
+    @Override
+    public CompletableFuture<VersionTried> tryVersion(int version, boolean keepStandby) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("this node does not support version changes"));
+    }
+
+    @Override
+    public CompletableFuture<Activated> activate(int version, long jar) {
+        return CompletableFuture.failedFuture(
+                new UnsupportedOperationException("this node does not support version changes"));
+    }
+
+    @Override
+    public CompletableFuture<String> skip(SkipRequest request) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node cannot skip inputs"));
+    }
+
+    @Override
+    public CompletableFuture<LoggedInputs> inputs(long fromIndex) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node has no log"));
+    }
+
+    @Override
+    public void permitBootstrap() {}
+
+    @Override
+    public void onStopNotice(StopNotice notice) {}
+
+    @Override
+    public CompletableFuture<DeployReply> deploy(DeployRequest request, String sender) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this node does not support deploys"));
     }
 }

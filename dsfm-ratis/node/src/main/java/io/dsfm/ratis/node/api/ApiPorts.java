@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.statemachine.TextFormat;
@@ -11,8 +12,6 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.ArrayList;
@@ -128,8 +127,8 @@ public final class ApiPorts {
             return parent;
         }
         List<URL> jars = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.jar")) {
-            for (Path file : files) {
+        try {
+            for (Path file : FileTree.list(directory, "*.jar")) {
                 jars.add(file.toUri().toURL());
             }
         } catch (IOException e) {

@@ -3,11 +3,11 @@ package io.dsfm.ratis.node.join;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import io.dsfm.ratis.raft.storage.StorageContents;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -64,11 +64,6 @@ public final class JoinStateLoader {
     }
 
     private static boolean hasFiles(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            return false;
-        }
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            return files.iterator().hasNext();
-        }
+        return Files.isDirectory(directory) && !FileTree.list(directory, "*").isEmpty();
     }
 }

@@ -14,7 +14,6 @@ import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.InstanceFault;
 import io.dsfm.ratis.raft.Raft;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -39,11 +38,13 @@ public record NodePages(
     private static final long SCORES_MILLIS = 500;
 
     public Map<String, HttpPage> pages() {
-        Map<String, HttpPage> pages = new LinkedHashMap<>();
-        pages.put("/livez", accept -> answer(readiness.live()));
-        pages.put("/readyz", accept -> answer(readiness.ready()));
-        pages.put("/metrics", this::metrics);
-        return pages;
+        return Map.of(
+                "/livez",
+                accept -> answer(readiness.live()),
+                "/readyz",
+                accept -> answer(readiness.ready()),
+                "/metrics",
+                this::metrics);
     }
 
     private static CompletionStage<HttpReply> answer(Readiness.Verdict verdict) {

@@ -36,19 +36,19 @@ public final class StatusReader {
     private final Execution execution;
     private final Shadows shadows;
     private final NodeMetrics metrics;
-    private final List<Consumer<Status.Builder>> sections;
+    private final Consumer<Status.Builder> sections;
     private final DivergenceText divergenceText;
     private final List<StatusDigest> digests;
     private final long startedNanos = System.nanoTime();
 
-    /** Reports the log and its execution. {@code sections} add the rest, and their order is that of the warnings. */
+    /** Reports the log and its execution. {@code sections} adds the rest. */
     public StatusReader(
             Raft log,
             Execution execution,
             DigestSchedule schedule,
             Shadows shadows,
             NodeMetrics metrics,
-            List<Consumer<Status.Builder>> sections) {
+            Consumer<Status.Builder> sections) {
         this.log = log;
         this.execution = execution;
         this.shadows = shadows;
@@ -77,7 +77,7 @@ public final class StatusReader {
         Released released = execution.release().released();
         Progress reached = execution.mostAdvanced().progress();
         Status.Builder status = Status.newBuilder();
-        sections.forEach(section -> section.accept(status));
+        sections.accept(status);
         status.setLastLogIndex(log.reader().lastIndex())
                 .setCommitIndex(Math.max(0, log.commitIndex()))
                 .setAppliedIndex(reached.index())

@@ -29,7 +29,7 @@ public final class StopNotices {
         }
     }
 
-    synchronized boolean isAnnounced(long nowNanos) {
+    public synchronized boolean isAnnounced(long nowNanos) {
         return notices.values().stream().anyMatch(sinceNanos -> nowNanos - sinceNanos < VALID_NANOS);
     }
 }
