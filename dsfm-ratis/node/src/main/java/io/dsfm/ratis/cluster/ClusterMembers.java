@@ -84,20 +84,14 @@ record ClusterMembers(LocalCluster cluster) {
                         "operation timed out: " + what + ", timeout=" + TIMEOUT + ", last reason: " + reason);
             }
             if (leader != null) {
-                reason = attempt(leader, step).orElse(reason);
+                try (NodeClient client = NodeClient.connect(
+                        leader.clientAddress(), leader.config().group(), leader.tls(), TIMEOUT)) {
+                    step.apply(client).join();
+                } catch (GroupClientException | CompletionException e) {
+                    reason = String.valueOf(e.getMessage());
+                }
             }
             LocalCluster.pause(PAUSE_MILLIS, "during a membership change");
-        }
-    }
-
-    /** Returns the reason for the failure, or empty on success. */
-    private static Optional<String> attempt(NodeProcess leader, Function<NodeClient, CompletableFuture<Void>> step) {
-        try (NodeClient client =
-                NodeClient.connect(leader.clientAddress(), leader.config().group(), leader.tls(), TIMEOUT)) {
-            step.apply(client).join();
-            return Optional.empty();
-        } catch (GroupClientException | CompletionException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 

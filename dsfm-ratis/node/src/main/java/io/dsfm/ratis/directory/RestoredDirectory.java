@@ -33,7 +33,8 @@ public final class RestoredDirectory implements AutoCloseable {
             "membership",
             "membership" + DurableFile.TEMP_SUFFIX,
             "stopped-in-order",
-            "stopped-in-order.aside",
+            "stopped-in-order" + DurableFile.TEMP_SUFFIX,
+            "stopped-in-order.aside", // written by earlier versions
             DataIdentity.TEMP_FILE);
 
     private final NodeConfig config;

@@ -152,7 +152,7 @@ final class ConnectionPublisher {
             return;
         }
         closing = true;
-        metrics.onGoodbye(reason);
+        metrics.goodbyes(reason).mark();
         Goodbye goodbye =
                 Goodbye.newBuilder().setReason(reason).setDetail(detail).build();
         channel.writeAndFlush(NodeFrame.newBuilder().setGoodbye(goodbye).build())

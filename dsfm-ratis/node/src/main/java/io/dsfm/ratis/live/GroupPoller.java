@@ -106,7 +106,7 @@ final class GroupPoller implements EventFeed {
 
         /** Starts and ends polls as the members change, and returns the pollers in member order. */
         private List<NodePoller> updateMembers(NodeConfig now) {
-            for (NodeConfig.Member member : nodes.keySet()) {
+            for (NodeConfig.Member member : List.copyOf(nodes.keySet())) {
                 if (!now.members().contains(member)) {
                     nodes.remove(member).end();
                 }

@@ -33,6 +33,7 @@ public final class LivePage {
     private static final String UPLOT_PROPERTIES = "/META-INF/maven/org.webjars.npm/uplot/pom.properties";
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/";
     private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[.*]");
+    private static final String HTML = "text/html; charset=utf-8";
     private static final String SCRIPT = "text/javascript; charset=utf-8";
     private static final String STYLES = "text/css; charset=utf-8";
 
@@ -59,16 +60,13 @@ public final class LivePage {
     public HttpSite site(Map<String, HttpPage> others) {
         Map<String, HttpPage> pages = new LinkedHashMap<>(others);
         String uplot = UPLOT + uplotVersion() + "/dist/";
-        pages.put(
-                "/",
-                accept -> page("page.html", "text/html; charset=utf-8", Map.of("Content-Security-Policy", policy()))
-                        .get(accept));
-        pages.put("/page.css", page("page.css", STYLES, Map.of()));
+        pages.put("/", accept -> reply("page.html", HTML, Map.of("Content-Security-Policy", policy())));
+        pages.put("/page.css", accept -> reply("page.css", STYLES, Map.of()));
         for (String script : List.of("page.js", "group.js", "story.js", "charts.js")) {
-            pages.put("/" + script, page(script, SCRIPT, Map.of()));
+            pages.put("/" + script, accept -> reply(script, SCRIPT, Map.of()));
         }
-        pages.put("/uplot.css", page(uplot + "uPlot.min.css", STYLES, Map.of()));
-        pages.put("/uplot.js", page(uplot + "uPlot.iife.min.js", SCRIPT, Map.of()));
+        pages.put("/uplot.css", accept -> reply(uplot + "uPlot.min.css", STYLES, Map.of()));
+        pages.put("/uplot.js", accept -> reply(uplot + "uPlot.iife.min.js", SCRIPT, Map.of()));
         return new HttpSite(pages, Map.of("/events", poller), this::isOwnHost, this::isOfGroup);
     }
 
@@ -112,8 +110,8 @@ public final class LivePage {
     }
 
     /** The resource is read on each request. */
-    private static HttpPage page(String resource, String type, Map<String, String> headers) {
-        return accept -> CompletableFuture.completedFuture(new HttpReply(200, type, resource(resource), headers));
+    private static CompletableFuture<HttpReply> reply(String resource, String type, Map<String, String> headers) {
+        return CompletableFuture.completedFuture(new HttpReply(200, type, resource(resource), headers));
     }
 
     private static String uplotVersion() {

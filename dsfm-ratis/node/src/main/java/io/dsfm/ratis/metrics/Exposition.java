@@ -4,7 +4,7 @@ import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
-import io.dsfm.ratis.metrics.NodeMetric.Kind;
+import io.dsfm.ratis.metrics.MetricFamily.Kind;
 import io.prometheus.metrics.config.PrometheusProperties;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
@@ -30,9 +30,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,14 +42,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Exposition {
 
-    private static final String TOTAL = "_total";
     private static final double NANOS = 1e-9;
     private static final ExpositionFormats FORMATS = ExpositionFormats.init(PrometheusProperties.get());
 
     private final Labels common;
-    private final Map<String, Family> families = new TreeMap<>();
-
-    private record Family(Kind kind, String help, List<DataPointSnapshot> points) {}
+    private final Map<MetricFamily, List<DataPointSnapshot>> families = new HashMap<>();
 
     /** The response to a scrape. */
     public record Page(String contentType, byte[] body) {}
@@ -64,15 +61,14 @@ public final class Exposition {
         registry.getMetrics().forEach((name, registered) -> {
             NodeMetric metric = NodeMetric.of(name);
             if (metric != null) {
-                add(metric, name.substring(metric.source().length()), registered);
+                add(metric.family(), name.substring(metric.source().length()), registered);
             }
         });
     }
 
-    private void add(NodeMetric metric, String labelValue, Metric registered) {
+    private void add(MetricFamily metric, String labelValue, Metric registered) {
         if (registered instanceof LatencyHistogram histogram) {
-            Labels labels = labels(metric.label(), labelValue);
-            add(metric.metricName(), metric.kind(), metric.help(), point(histogram, labels));
+            add(metric, point(histogram, labels(metric, labelValue)));
         } else if (registered instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
             add(metric, labelValue, number.doubleValue());
         } else if (registered instanceof Counting counting) {
@@ -81,67 +77,38 @@ public final class Exposition {
     }
 
     /** Adds a value. {@code labelValue} is ignored if the metric has no label. */
-    public void add(NodeMetric metric, String labelValue, double value) {
-        add(metric, labelValue, value, Map.of());
+    public void add(MetricFamily metric, String labelValue, double value) {
+        add(metric, labelValue, value, Labels.EMPTY);
     }
 
-    public void add(NodeMetric metric, String labelValue, double value, Map<String, String> more) {
-        Labels labels = labels(metric.label(), labelValue);
-        for (Map.Entry<String, String> label : more.entrySet()) {
-            labels = labels.add(label.getKey(), label.getValue());
-        }
-        add(metric.metricName(), metric.kind(), metric.help(), value * metric.factor(), labels);
+    public void add(MetricFamily metric, String labelValue, double value, Labels more) {
+        Labels labels = labels(metric, labelValue).merge(more);
+        DataPointSnapshot point = metric.kind() == Kind.COUNTER
+                ? new CounterDataPointSnapshot(Math.max(0, value * metric.factor()), labels, null, 0)
+                : new GaugeDataPointSnapshot(value * metric.factor(), labels, null);
+        add(metric, point);
     }
 
     /** Adds a summary with the median and 99th percentile of a duration. */
-    public void add(NodeMetric metric, String labelValue, long count, long medianNanos, long p99Nanos) {
-        Labels labels = labels(metric.label(), labelValue);
-        addTimes(metric.metricName(), metric.help(), count, (double) medianNanos, (double) p99Nanos, labels);
-    }
-
-    /** Adds a summary with a count and a total duration. */
-    public void addTotal(NodeMetric metric, String labelValue, long count, long nanos) {
-        Labels labels = labels(metric.label(), labelValue);
-        var total = SummaryDataPointSnapshot.builder().count(count).sum(nanos * NANOS);
-        add(
-                metric.metricName(),
-                metric.kind(),
-                metric.help(),
-                total.labels(labels).build());
-    }
-
-    /** Adds a gauge or counter that is not a {@link NodeMetric}. */
-    public void add(String name, Kind kind, String help, double value, @Nullable String label, String labelValue) {
-        add(name, kind, help, value, labels(label, labelValue));
-    }
-
-    /** Adds a duration summary that is not a {@link NodeMetric}. */
-    public void addTimes(String name, String help, long count, double medianNanos, double p99Nanos) {
-        addTimes(name, help, count, medianNanos, p99Nanos, common);
-    }
-
-    private void addTimes(String name, String help, long count, double medianNanos, double p99Nanos, Labels labels) {
+    public void addTimes(MetricFamily metric, String labelValue, long count, double medianNanos, double p99Nanos) {
         Quantiles quantiles =
                 Quantiles.of(new Quantile(0.5, medianNanos * NANOS), new Quantile(0.99, p99Nanos * NANOS));
         var times = SummaryDataPointSnapshot.builder().count(count).quantiles(quantiles);
-        add(name, Kind.SUMMARY, help, times.labels(labels).build());
+        add(metric, times.labels(labels(metric, labelValue)).build());
     }
 
-    private void add(String name, Kind kind, String help, double value, Labels labels) {
-        DataPointSnapshot point = kind == Kind.COUNTER
-                ? new CounterDataPointSnapshot(Math.max(0, value), labels, null, 0)
-                : new GaugeDataPointSnapshot(value, labels, null);
-        add(name, kind, help, point);
+    /** Adds a summary with a count and a total duration. */
+    public void addTotal(MetricFamily metric, String labelValue, long count, long nanos) {
+        var total = SummaryDataPointSnapshot.builder().count(count).sum(nanos * NANOS);
+        add(metric, total.labels(labels(metric, labelValue)).build());
     }
 
-    private void add(String name, Kind kind, String help, DataPointSnapshot point) {
-        families.computeIfAbsent(name, key -> new Family(kind, help, new ArrayList<>()))
-                .points()
-                .add(point);
+    private void add(MetricFamily metric, DataPointSnapshot point) {
+        families.computeIfAbsent(metric, first -> new ArrayList<>()).add(point);
     }
 
-    private Labels labels(@Nullable String name, String value) {
-        return name == null ? common : common.add(name, value);
+    private Labels labels(MetricFamily metric, String value) {
+        return metric.label() == null ? common : common.add(metric.label(), value);
     }
 
     private static HistogramDataPointSnapshot point(LatencyHistogram histogram, Labels labels) {
@@ -165,36 +132,30 @@ public final class Exposition {
         ExpositionFormatWriter openMetrics = FORMATS.getOpenMetricsTextFormatWriter();
         ExpositionFormatWriter writer =
                 openMetrics.accepts(accept) ? openMetrics : FORMATS.getPrometheusTextFormatWriter();
+        List<MetricSnapshot> snapshots =
+                families.keySet().stream().map(this::snapshot).toList();
         ByteArrayOutputStream body = new ByteArrayOutputStream(32 << 10);
         try {
-            writer.write(body, snapshots());
+            writer.write(body, new MetricSnapshots(snapshots));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot render metrics", e);
         }
         return new Page(writer.getContentType(), body.toByteArray());
     }
 
-    private MetricSnapshots snapshots() {
-        List<MetricSnapshot> all = new ArrayList<>();
-        families.forEach((name, family) -> {
-            String base = family.kind() == Kind.COUNTER && name.endsWith(TOTAL)
-                    ? name.substring(0, name.length() - TOTAL.length())
-                    : name;
-            MetricMetadata metadata = new MetricMetadata(base, family.help(), unit(base));
-            all.add(
-                    switch (family.kind()) {
-                        case GAUGE -> new GaugeSnapshot(metadata, points(family, GaugeDataPointSnapshot.class));
-                        case COUNTER -> new CounterSnapshot(metadata, points(family, CounterDataPointSnapshot.class));
-                        case HISTOGRAM ->
-                            new HistogramSnapshot(metadata, points(family, HistogramDataPointSnapshot.class));
-                        case SUMMARY -> new SummarySnapshot(metadata, points(family, SummaryDataPointSnapshot.class));
-                    });
-        });
-        return new MetricSnapshots(all);
+    private MetricSnapshot snapshot(MetricFamily family) {
+        String base = family.name().replaceFirst("_total$", "");
+        MetricMetadata metadata = new MetricMetadata(base, family.help(), unit(base));
+        return switch (family.kind()) {
+            case GAUGE -> new GaugeSnapshot(metadata, points(family, GaugeDataPointSnapshot.class));
+            case COUNTER -> new CounterSnapshot(metadata, points(family, CounterDataPointSnapshot.class));
+            case HISTOGRAM -> new HistogramSnapshot(metadata, points(family, HistogramDataPointSnapshot.class));
+            case SUMMARY -> new SummarySnapshot(metadata, points(family, SummaryDataPointSnapshot.class));
+        };
     }
 
-    private static <T extends DataPointSnapshot> List<T> points(Family family, Class<T> type) {
-        return family.points().stream().map(type::cast).toList();
+    private <T extends DataPointSnapshot> List<T> points(MetricFamily family, Class<T> type) {
+        return families.get(family).stream().map(type::cast).toList();
     }
 
     private static @Nullable Unit unit(String name) {

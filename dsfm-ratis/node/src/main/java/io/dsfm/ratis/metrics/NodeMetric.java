@@ -1,5 +1,6 @@
 package io.dsfm.ratis.metrics;
 
+import io.dsfm.ratis.metrics.MetricFamily.Kind;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Function;
@@ -219,23 +220,11 @@ public enum NodeMetric {
     START("process.startMillis", "process_start_time_seconds", 1e-3, "Unix time when the process started."),
     CPU_TIME("process.cpuMillis", "process_cpu_seconds_total", 1e-3, "CPU time used by the process.");
 
-    /** A Prometheus metric type. */
-    public enum Kind {
-        GAUGE,
-        COUNTER,
-        HISTOGRAM,
-        SUMMARY
-    }
-
     private static final Map<String, NodeMetric> BY_SOURCE =
             Arrays.stream(values()).collect(Collectors.toMap(NodeMetric::source, Function.identity()));
 
     private final String source;
-    private final String metricName;
-    private final Kind kind;
-    private final double factor;
-    private final String help;
-    private final @Nullable String label;
+    private final MetricFamily family;
 
     NodeMetric(String source, String metricName, String help) {
         this(source, metricName, 1, help);
@@ -259,11 +248,7 @@ public enum NodeMetric {
 
     NodeMetric(String source, String metricName, Kind kind, double factor, String help, @Nullable String label) {
         this.source = source;
-        this.metricName = metricName;
-        this.kind = kind;
-        this.factor = factor;
-        this.help = help;
-        this.label = label;
+        this.family = new MetricFamily(metricName, kind, factor, help, label);
     }
 
     /** Returns the metric for a registry name, or null if that name is not exported. */
@@ -277,26 +262,7 @@ public enum NodeMetric {
         return source;
     }
 
-    /** Returns the Prometheus name, including any type suffix. */
-    public String metricName() {
-        return metricName;
-    }
-
-    public Kind kind() {
-        return kind;
-    }
-
-    public String help() {
-        return help;
-    }
-
-    /** Returns the factor that converts registry values to the exported unit. */
-    double factor() {
-        return factor;
-    }
-
-    /** Returns the label name, or null if the metric has no label. */
-    public @Nullable String label() {
-        return label;
+    public MetricFamily family() {
+        return family;
     }
 }

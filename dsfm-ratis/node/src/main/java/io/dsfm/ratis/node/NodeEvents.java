@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node;
 
+import com.codahale.metrics.Counter;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.InputBatchCodec;
@@ -34,12 +35,17 @@ final class NodeEvents implements RaftListener, Execution.Listener {
 
     private final NodeParts parts;
     private final boolean isLocal;
+    private final Counter leaderChanges;
+    private final Counter electionsWon;
+    private volatile String lastLeader = "";
     /** The term in which this node leads, or {@link #NOT_LEADING}. */
     private final AtomicLong ledTerm = new AtomicLong(NOT_LEADING);
 
     NodeEvents(NodeParts parts) {
         this.parts = parts;
         this.isLocal = ReleaseRules.level(parts.config) == ReleaseLevel.LOCAL;
+        this.leaderChanges = parts.metrics.counter("election.changes");
+        this.electionsWon = parts.metrics.counter("election.takeovers");
     }
 
     @Override
@@ -154,8 +160,9 @@ final class NodeEvents implements RaftListener, Execution.Listener {
     private void announce(Leader leader) {
         if (!leader.getNode().isEmpty()) {
             parts.peers.failover.onLeader();
+            leaderChanges.inc(leader.getNode().equals(lastLeader) ? 0 : 1);
+            lastLeader = leader.getNode();
         }
-        parts.leaderChanges.onLeaderChanged(leader.getNode());
         parts.execution.release().announce(leader);
         parts.ports.ifOpen(gateway -> gateway.onLeaderChanged(leader));
         parts.inputPath.signal();
@@ -166,7 +173,7 @@ final class NodeEvents implements RaftListener, Execution.Listener {
         NodeConfig config = parts.config;
         long before = ledTerm.getAndSet(leads ? term : NOT_LEADING);
         if (leads) {
-            parts.leaderChanges.onElected();
+            electionsWon.inc();
             LOG.info(
                     "this node leads: node={}, group={}, term={}, fromIndex={}",
                     config.node(),

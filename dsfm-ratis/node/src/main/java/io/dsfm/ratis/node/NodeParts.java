@@ -11,7 +11,6 @@ import io.dsfm.ratis.core.ReleasePolicy;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.gateway.Gateway;
-import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.election.Leadership;
 import io.dsfm.ratis.node.health.Housekeeping;
 import io.dsfm.ratis.node.health.LocalHealth;
@@ -115,7 +114,6 @@ final class NodeParts {
     final PeerEvents peerEvents;
     final LearnerProgress learners;
     final Leadership leadership;
-    final LeaderChangeCounter leaderChanges = new LeaderChangeCounter();
     final InputPath inputPath;
     final Readiness readiness;
     final KeySupport keySupport;
@@ -381,7 +379,7 @@ final class NodeParts {
         metrics.ofShadows(shadows, execution);
         metrics.ofInputPath(inputPath);
         metrics.ofStorage(stored.directory(), store, snapshotProblems);
-        metrics.ofGroup(members, log, peers.catchUp, leaderChanges);
+        metrics.ofGroup(members, log, peers.catchUp);
         metrics.ofReadiness(readiness);
         metrics.ofTls(surroundings.tls());
     }

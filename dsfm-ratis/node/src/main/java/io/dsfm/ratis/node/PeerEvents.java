@@ -1,11 +1,14 @@
 package io.dsfm.ratis.node;
 
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.coordination.FallbackMessages;
 import io.dsfm.ratis.node.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.coordination.Ticker;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
+import io.dsfm.ratis.node.lifecycle.NodeState;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
+import io.dsfm.ratis.raft.MemberList;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.thread.Fatal;
 import java.io.IOException;
@@ -72,7 +75,7 @@ final class PeerEvents implements PeerListener {
         } else {
             peers.membership.followIfChanged();
         }
-        lifecycle.observe(peers.roles.sample());
+        lifecycle.observe(sampleState());
         Watermark released = parts.execution.release().released().watermark();
         parts.recovery.learn(released);
         parts.recovery.onLog(parts.log.lastFlushedEntry()); // only fsynced entries end recovery
@@ -104,6 +107,29 @@ final class PeerEvents implements PeerListener {
             housekeeping.run();
             peers.poison.tick(peers.changes.othersAndNewcomer());
         }
+    }
+
+    private NodeState sampleState() {
+        if (!parts.join.isParticipating()) {
+            return NodeState.JOINING;
+        }
+        if (parts.execution.isRestoring()) {
+            return NodeState.RESTORING;
+        }
+        if (parts.recovery.isRecovering()) {
+            return NodeState.RECOVERING;
+        }
+        NodeConfig.Member self = parts.config.self();
+        MemberList list = parts.members.list();
+        if (parts.join.isNew() || list.isObserver(self.node())) {
+            NodeConfig.Member listed = list.find(self.node()).orElse(self);
+            return listed.role() == NodeConfig.Role.OBSERVER ? NodeState.OBSERVER : NodeState.LEARNER;
+        }
+        return switch (parts.log.role()) {
+            case LEADER -> NodeState.LEADER;
+            case CANDIDATE -> NodeState.CANDIDATE;
+            default -> NodeState.FOLLOWER;
+        };
     }
 
     private void tickJoin(boolean isSlowTick) {

@@ -11,7 +11,6 @@ import io.dsfm.ratis.node.coordination.ProgressProtocol;
 import io.dsfm.ratis.node.coordination.ProgressSender;
 import io.dsfm.ratis.node.coordination.RecoveryProtocol;
 import io.dsfm.ratis.node.coordination.RemovalProtocol;
-import io.dsfm.ratis.node.coordination.RoleSampler;
 import io.dsfm.ratis.node.coordination.StalenessProtocol;
 import io.dsfm.ratis.node.coordination.Ticker;
 import io.dsfm.ratis.node.election.DivisionMonitor;
@@ -59,7 +58,6 @@ final class PeerParts {
     final SnapshotProtocol snapshotPolls;
     final FallbackProtocol fallbacks;
     final PoisonProtocol poison;
-    final RoleSampler roles;
     final Ticker ticker;
 
     private final ScheduledExecutorService executor =
@@ -113,7 +111,6 @@ final class PeerParts {
                 join::isParticipating,
                 () -> members.list().isObserver(node));
 
-        roles = new RoleSampler(config.self(), members, join, recovery, execution, log);
         ticker = new Ticker(executor, division, fatal);
         if (join.isParticipating()) {
             appendGate.open();

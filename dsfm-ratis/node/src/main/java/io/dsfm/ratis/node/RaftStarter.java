@@ -106,6 +106,7 @@ final class RaftStarter {
 
     private static NodeStartException damaged(
             NodeConfig config, RaftDirectory directory, String found, Throwable cause) {
+        List<Path> setAside = SnapshotStore.findSetAside(directory); // explains why they are missing
         String others = config.members().size() == 1
                 ? "; no other node has the data"
                 : "; " + DamagedDataException.FROM_THE_OTHERS;
@@ -113,15 +114,9 @@ final class RaftStarter {
                 Kind.DAMAGED,
                 "the stored log or snapshots cannot be used: directory=" + directory.path() + ", damaged files: "
                         + found
-                        + setAside(directory)
+                        + (setAside.isEmpty() ? "" : "; snapshots previously found damaged: " + setAside)
                         + ". Replace each damaged file with a good copy" + others,
                 cause);
-    }
-
-    /** Lists the snapshots that an earlier start found damaged and moved aside, to explain why they are missing. */
-    private static String setAside(RaftDirectory group) {
-        List<Path> damaged = SnapshotStore.findSetAside(group);
-        return damaged.isEmpty() ? "" : "; snapshots previously found damaged: " + damaged;
     }
 
     /** The distinct messages of the failure and its causes. */

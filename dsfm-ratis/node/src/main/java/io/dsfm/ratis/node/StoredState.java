@@ -3,7 +3,6 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
-import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.ReleaseLevel;
@@ -64,16 +63,16 @@ record StoredState(
             }
             NodeConfig config = withVoters(configured, members.list());
             RaftDirectory raft = RaftDirectory.of(directory, config.group());
-            JoinState joinState = joinState(config, directory, !members.list().isObserver(config.node()));
+            JoinState stored = JoinStateLoader.open(directory, raft.storage());
+            List<String> nodes = config.members().stream().map(Member::node).toList();
+            boolean isVoter = !members.list().isObserver(config.node());
+            JoinState joinState =
+                    VoteFileRepair.restore(directory, raft.segments(), raft.newestSnapshot(), nodes, isVoter, stored);
             Watermark missing = RaftStarter.prepare(config, raft, resultsDirectory(directory));
             // Derived from the clock, so that replies to an earlier run of this node are not mistaken for current ones.
             long firstRequestId = System.nanoTime() & Long.MAX_VALUE >> 1;
             RecoveryState recovery = RecoveryState.open(
-                    directory,
-                    past(config, joinState),
-                    config.members().size(),
-                    config.members().indexOf(config.self()),
-                    firstRequestId);
+                    directory, past(config, joinState), nodes.size(), nodes.indexOf(config.node()), firstRequestId);
             JoinCoordinator join = new JoinCoordinator(
                     config, directory, joinState, isJoining, recovery, network::refusal, firstRequestId);
             VoteBackupFile votes = VoteBackupFile.start(directory, raft.segments());
@@ -104,21 +103,6 @@ record StoredState(
             members.add(config.self());
         }
         return config.withMembers(members);
-    }
-
-    private static JoinState joinState(NodeConfig config, Path directory, boolean isVoter)
-            throws DamagedDataException, IOException {
-        RaftDirectory raft = RaftDirectory.of(directory, config.group());
-        JoinState stored = JoinStateLoader.open(directory, raft.storage());
-        EntryId snapshot = raft.newestSnapshot();
-        return VoteFileRepair.restore(
-                directory,
-                raft.segments(),
-                snapshot.index(),
-                snapshot.term(),
-                config.members().stream().map(Member::node).toList(),
-                isVoter,
-                stored);
     }
 
     /** Whether the node may have lost entries that it acknowledged. */

@@ -57,10 +57,10 @@ final class MonitoringTest {
             // Nodes of this test have neither a certificate nor a snapshot, and no faults, candidates or API port.
             documented.keySet().removeIf(name -> name.startsWith("dsfm_candidate_") || name.startsWith("dsfm_api_"));
             documented.keySet().removeIf(name -> name.startsWith("dsfm_export_")); // not a node's
-            documented.remove(NodeMetric.SNAPSHOT_TIME.metricName());
-            documented.remove(NodeMetric.CERTIFICATE.metricName());
-            documented.remove(NodeMetric.STUCK.metricName());
-            documented.remove(NodeMetric.LAST_FALLBACK.metricName());
+            documented.remove(NodeMetric.SNAPSHOT_TIME.family().name());
+            documented.remove(NodeMetric.CERTIFICATE.family().name());
+            documented.remove(NodeMetric.STUCK.family().name());
+            documented.remove(NodeMetric.LAST_FALLBACK.family().name());
 
             assertThat(scraped).isEqualTo(documented);
             String leader = group.awaitLeader();
@@ -83,8 +83,10 @@ final class MonitoringTest {
         assertThat(Arrays.stream(NodeMetric.values()))
                 .allSatisfy(metric -> assertThat(documented)
                         .containsEntry(
-                                metric.metricName(),
-                                new Told(metric.kind().name().toLowerCase(Locale.ROOT), metric.help())));
+                                metric.family().name(),
+                                new Told(
+                                        metric.family().kind().name().toLowerCase(Locale.ROOT),
+                                        metric.family().help())));
     }
 
     @Test

@@ -118,18 +118,14 @@ public record Leadership(
     public RefusedException explain(String what, Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof RefusedException refused) {
-            return new RefusedException(refused.refusal().toBuilder()
-                    .setLeader(members.leader(log.leaderId()))
-                    .build());
-        }
         boolean isLeaderProblem = cause instanceof PeerException; // the leader was unreachable or has changed
-        RefusalReason reason = isLeaderProblem ? refusal().getReason() : RefusalReason.FAILED;
-        return new RefusedException(Refusal.newBuilder()
-                .setReason(reason)
-                .setDetail(what + ": " + (cause.getMessage() == null ? cause : cause.getMessage()))
-                .setLeader(members.leader(log.leaderId()))
-                .build());
+        Refusal.Builder refusal = cause instanceof RefusedException refused
+                ? refused.refusal().toBuilder()
+                : Refusal.newBuilder()
+                        .setReason(isLeaderProblem ? refusal().getReason() : RefusalReason.FAILED)
+                        .setDetail(what + ": " + (cause.getMessage() == null ? cause : cause.getMessage()));
+        return new RefusedException(
+                refusal.setLeader(members.leader(log.leaderId())).build());
     }
 
     /** Transfers leadership. Completes when {@code node} is the leader, or fails with {@link RefusedException}. */

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.election;
 
+import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.node.join.JoinStateFile;
@@ -31,19 +32,12 @@ public final class VoteFileRepair {
      *
      * @param directory the node's data directory
      * @param segments Ratis's directory for the log and the vote
-     * @param covered the last index in the newest snapshot, or -1
-     * @param snapshotTerm the term at that index
+     * @param snapshot the newest snapshot's last entry, whose index is -1 if there is none
      * @param isVoter false for a learner or observer, which has never voted if it has no backup
      * @return the node's join state after the repair
      */
     public static JoinState restore(
-            Path directory,
-            Path segments,
-            long covered,
-            long snapshotTerm,
-            List<String> members,
-            boolean isVoter,
-            JoinState state)
+            Path directory, Path segments, EntryId snapshot, List<String> members, boolean isVoter, JoinState state)
             throws IOException {
         StoredVote recorded = VoteBackupFile.read(directory, members);
         if (recorded != null && isReverted(segments, recorded)) {
@@ -58,11 +52,11 @@ public final class VoteFileRepair {
         if (!StoredVote.isEmptied(segments) || VoteBackupFile.wasFileIntact(directory)) {
             return state; // a file emptied by anything but a full disk is corruption
         }
-        SegmentSurvey log = SegmentSurvey.of(segments, covered);
+        SegmentSurvey log = SegmentSurvey.of(segments, snapshot.index());
         if (!log.damage().isEmpty()) {
             return state; // log recovery reports the damage
         }
-        long logTerm = Math.max(log.lastTerm(), snapshotTerm);
+        long logTerm = Math.max(log.lastTerm(), snapshot.term());
         StoredVote vote =
                 recorded != null && recorded.term() >= logTerm ? recorded : new StoredVote(logTerm, StoredVote.NO_VOTE);
         JoinState next = state;

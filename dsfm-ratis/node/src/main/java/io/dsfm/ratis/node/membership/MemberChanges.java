@@ -253,9 +253,7 @@ public final class MemberChanges {
         return begin("promote " + node, node, list -> whyNotPromote(list, node), now -> {
             MemberList list = now.list();
             List<Member> voters = new ArrayList<>(list.voters());
-            list.observers().stream()
-                    .filter(member -> member.node().equals(node))
-                    .forEach(voters::add);
+            voters.add(list.find(node).orElseThrow());
             return changeVoters(now, voters, without(list.observers(), node));
         });
     }

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.node.monitoring;
 
-import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.dsfm.ratis.metrics.Exposition;
 import io.dsfm.ratis.metrics.NodeMetric;
@@ -35,15 +34,15 @@ public final class JvmMetrics {
         List<GarbageCollectorMXBean> all = ManagementFactory.getGarbageCollectorMXBeans();
         List<GarbageCollectorMXBean> full =
                 all.stream().filter(bean -> FULL.contains(bean.getName())).toList();
-        metrics.register("jvm.heapUsedBytes", (Gauge<Long>)
+        metrics.registerGauge(
+                "jvm.heapUsedBytes",
                 () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
-        metrics.register("jvm.heapMaxBytes", (Gauge<Long>)
+        metrics.registerGauge(
+                "jvm.heapMaxBytes",
                 () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getMax());
-        metrics.register("jvm.collections", (Gauge<Long>) () -> sum(all, GarbageCollectorMXBean::getCollectionCount));
-        metrics.register(
-                "jvm.collectionMillis", (Gauge<Long>) () -> sum(all, GarbageCollectorMXBean::getCollectionTime));
-        metrics.register(
-                "jvm.fullCollections", (Gauge<Long>) () -> sum(full, GarbageCollectorMXBean::getCollectionCount));
+        metrics.registerGauge("jvm.collections", () -> sum(all, GarbageCollectorMXBean::getCollectionCount));
+        metrics.registerGauge("jvm.collectionMillis", () -> sum(all, GarbageCollectorMXBean::getCollectionTime));
+        metrics.registerGauge("jvm.fullCollections", () -> sum(full, GarbageCollectorMXBean::getCollectionCount));
     }
 
     /** Adds the standard JVM metrics of Prometheus's client libraries, under the same names. */
@@ -51,24 +50,24 @@ public final class JvmMetrics {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
         Map.of("heap", memory.getHeapMemoryUsage(), "nonheap", memory.getNonHeapMemoryUsage())
                 .forEach((area, usage) -> {
-                    exposition.add(NodeMetric.MEMORY_USED, area, (double) usage.getUsed());
-                    exposition.add(NodeMetric.MEMORY_MAX, area, (double) usage.getMax());
+                    exposition.add(NodeMetric.MEMORY_USED.family(), area, (double) usage.getUsed());
+                    exposition.add(NodeMetric.MEMORY_MAX.family(), area, (double) usage.getMax());
                 });
         for (GarbageCollectorMXBean bean : ManagementFactory.getGarbageCollectorMXBeans()) {
             exposition.addTotal(
-                    NodeMetric.COLLECTIONS,
+                    NodeMetric.COLLECTIONS.family(),
                     bean.getName(),
                     Math.max(0, bean.getCollectionCount()),
                     TimeUnit.MILLISECONDS.toNanos(Math.max(0, bean.getCollectionTime())));
         }
-        exposition.add(NodeMetric.THREADS, "", (double)
+        exposition.add(NodeMetric.THREADS.family(), "", (double)
                 ManagementFactory.getThreadMXBean().getThreadCount());
-        exposition.add(NodeMetric.START, "", (double)
+        exposition.add(NodeMetric.START.family(), "", (double)
                 ManagementFactory.getRuntimeMXBean().getStartTime());
         ProcessHandle.current()
                 .info()
                 .totalCpuDuration()
-                .ifPresent(time -> exposition.add(NodeMetric.CPU_TIME, "", (double) time.toMillis()));
+                .ifPresent(time -> exposition.add(NodeMetric.CPU_TIME.family(), "", (double) time.toMillis()));
     }
 
     /** Sums over all beans, counting an undefined value (-1) as 0. */

@@ -9,7 +9,6 @@ import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
 import io.dsfm.ratis.core.KeyUsage;
 import io.dsfm.ratis.node.coordination.CatchUpProtocol;
-import io.dsfm.ratis.node.election.LeaderChangeCounter;
 import io.dsfm.ratis.node.health.Readiness;
 import io.dsfm.ratis.node.input.InputPath;
 import io.dsfm.ratis.node.instance.DigestSchedule;
@@ -139,7 +138,7 @@ public final class NodeMetrics extends MetricRegistry {
         return same == 1 ? label : label + "#" + one.ordinal();
     }
 
-    public void ofGroup(Members members, Raft log, CatchUpProtocol catchUp, LeaderChangeCounter leaders) {
+    public void ofGroup(Members members, Raft log, CatchUpProtocol catchUp) {
         add("group.members", () -> members.list().all().count());
         add("raft.leader", () -> log.isLeaderReady() ? 1 : 0);
 
@@ -149,8 +148,6 @@ public final class NodeMetrics extends MetricRegistry {
         add("raft.lastIndex", () -> log.reader().lastIndex());
         add("raft.commitIndex", () -> Math.max(0, log.commitIndex()));
         add("raft.leaderKnown", () -> catchUp.leaderId() == null ? 0 : 1);
-        add("election.changes", leaders::changes);
-        add("election.takeovers", leaders::electionsWon);
         add("election.leaderlessMillis", catchUp::leaderlessMillis);
     }
 

@@ -14,6 +14,7 @@ import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.InstanceFault;
 import io.dsfm.ratis.raft.Raft;
+import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -68,9 +69,10 @@ public record NodePages(
             Instance instance = execution.instances().get(i);
             InstanceScore score = scores.get(i);
             String name = NodeMetrics.name(execution.instances(), instance);
-            exposition.add(NodeMetric.FIRST, name, (double) score.wins());
-            exposition.add(NodeMetric.DUPLICATES, name, (double) score.duplicates());
-            exposition.add(NodeMetric.LEAD, name, score.wins(), score.leadMedianNanos(), score.leadP99Nanos());
+            exposition.add(NodeMetric.FIRST.family(), name, (double) score.wins());
+            exposition.add(NodeMetric.DUPLICATES.family(), name, (double) score.duplicates());
+            exposition.addTimes(NodeMetric.LEAD.family(), name, score.wins(), (double) score.leadMedianNanos(), (double)
+                    score.leadP99Nanos());
         }
         for (Instance instance : execution.instances()) {
             add(exposition, NodeMetric.STUCK, instance, instance.faults().current());
@@ -86,10 +88,10 @@ public record NodePages(
         if (fault != null) {
             InstanceFault status = fault.toStatus();
             exposition.add(
-                    metric,
+                    metric.family(),
                     NodeMetrics.name(execution.instances(), instance),
                     (double) status.getSequence(),
-                    Map.of(
+                    Labels.of(
                             "call",
                             status.getCall(),
                             "method",

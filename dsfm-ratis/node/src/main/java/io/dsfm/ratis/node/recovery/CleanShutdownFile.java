@@ -4,15 +4,11 @@ import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.statemachine.Digest64;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class CleanShutdownFile {
 
     private static final String FILE = "stopped-in-order";
-    private static final String TEMPORARY = "stopped-in-order.aside";
 
     private CleanShutdownFile() {}
 
@@ -53,19 +48,9 @@ public final class CleanShutdownFile {
 
     /** Writes the marker atomically and durably. */
     public static void write(Path directory, Watermark known) throws IOException {
-        Path temporary = directory.resolve(TEMPORARY);
-        try (FileChannel channel = FileChannel.open(
-                temporary, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            DataOutputStream out = new DataOutputStream(Channels.newOutputStream(channel));
-            out.writeLong(known.term());
-            out.writeLong(known.index());
-            out.writeLong(known.sequence());
-            out.writeLong(checksum(known));
-            out.flush();
-            channel.force(true);
-        }
-        Files.move(temporary, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-        DurableFile.force(directory);
+        ByteBuffer bytes = ByteBuffer.allocate(4 * Long.BYTES);
+        bytes.putLong(known.term()).putLong(known.index()).putLong(known.sequence());
+        DurableFile.write(directory, FILE, bytes.putLong(checksum(known)).array());
     }
 
     private static long checksum(Watermark known) {

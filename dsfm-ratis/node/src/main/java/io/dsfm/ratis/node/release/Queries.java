@@ -40,12 +40,7 @@ record Queries(
         QueryBans bans,
         Executor releaseCycle) {
 
-    /** Queries the most advanced trusted instance and completes {@code reply} with its answer. */
-    void ask(String caller, byte[] query, CompletableFuture<byte[]> reply) {
-        ask(query, (instance, replica) -> replica.query(caller, query), reply);
-    }
-
-    /** Lets {@code reader} answer in place of the state machine. */
+    /** Queries the most advanced trusted instance through {@code reader}, and completes {@code reply} with its answer. */
     void ask(byte[] query, BiFunction<Instance, Replica, byte[]> reader, CompletableFuture<byte[]> reply) {
         Instance allowed = furthest(each -> bans.refusal(each, query) == null);
         Instance asked = allowed == null ? furthest(each -> true) : allowed;

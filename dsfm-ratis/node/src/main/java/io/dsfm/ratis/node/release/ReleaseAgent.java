@@ -316,7 +316,7 @@ public final class ReleaseAgent {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         command(() -> {
             if (isLeader) {
-                queries.ask(caller, query, reply);
+                queries.ask(query, (instance, replica) -> replica.query(caller, query), reply);
             } else {
                 reply.completeExceptionally(
                         new RefusedException(RefusalReason.NOT_LEADER, "this node is not the leader"));

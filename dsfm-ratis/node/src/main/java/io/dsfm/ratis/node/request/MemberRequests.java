@@ -25,47 +25,44 @@ public record MemberRequests(RaftStatus log, Leadership leadership, MemberChange
             return CompletableFuture.failedFuture(new RefusedException(leadership.refusal()));
         }
         String node = request.getNode();
-        return switch (request.getAction()) {
-            case ADD_MEMBER -> add(request);
-            case PROMOTE_MEMBER -> changes.promote(node);
-            case REMOVE_MEMBER -> changes.remove(node);
-            case SET_MEMBER -> move(request);
-            default -> invalid("unknown membership change: action=" + request.getActionValue() + ", accepted: 1 to 4");
-        };
+        try {
+            return switch (request.getAction()) {
+                case ADD_MEMBER -> add(request);
+                case PROMOTE_MEMBER -> changes.promote(node);
+                case REMOVE_MEMBER -> changes.remove(node);
+                case SET_MEMBER -> move(request);
+                default ->
+                    invalid("unknown membership change: action=" + request.getActionValue() + ", accepted: 1 to 4");
+            };
+        } catch (IllegalArgumentException e) {
+            return invalid(String.valueOf(e.getMessage()));
+        }
     }
 
     private CompletableFuture<Void> add(MemberRequest request) {
         if (!NodeConfigReader.NAME.matcher(request.getNode()).matches()) {
             return invalid("invalid node id: '" + request.getNode() + "', accepted: " + NodeConfigReader.NAME);
         }
-        try {
-            return changes.add(new Member(
-                    request.getNode(),
-                    advertised(request.getRaftAddress()),
-                    advertised(request.getClientAddress()),
-                    addressOf(request.getHttpAddress()),
-                    request.getObserver() ? Role.OBSERVER : Role.VOTER));
-        } catch (IllegalArgumentException e) {
-            return invalid(String.valueOf(e.getMessage()));
-        }
+        return changes.add(new Member(
+                request.getNode(),
+                advertised(request.getRaftAddress()),
+                advertised(request.getClientAddress()),
+                addressOf(request.getHttpAddress()),
+                request.getObserver() ? Role.OBSERVER : Role.VOTER));
     }
 
     private CompletableFuture<Void> move(MemberRequest request) {
-        try {
-            HostPort raft = addressOf(request.getRaftAddress());
-            HostPort client = addressOf(request.getClientAddress());
-            HostPort http = addressOf(request.getHttpAddress());
-            return changes.move(
-                    request.getNode(),
-                    member -> new Member(
-                            member.node(),
-                            raft == null ? member.raftAddress() : raft,
-                            client == null ? member.clientAddress() : client,
-                            http == null ? member.httpAddress() : http,
-                            member.role()));
-        } catch (IllegalArgumentException e) {
-            return invalid(String.valueOf(e.getMessage()));
-        }
+        HostPort raft = addressOf(request.getRaftAddress());
+        HostPort client = addressOf(request.getClientAddress());
+        HostPort http = addressOf(request.getHttpAddress());
+        return changes.move(
+                request.getNode(),
+                member -> new Member(
+                        member.node(),
+                        raft == null ? member.raftAddress() : raft,
+                        client == null ? member.clientAddress() : client,
+                        http == null ? member.httpAddress() : http,
+                        member.role()));
     }
 
     private static @Nullable HostPort addressOf(String text) {

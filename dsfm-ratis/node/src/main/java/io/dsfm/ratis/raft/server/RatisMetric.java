@@ -1,6 +1,7 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.metrics.NodeMetric.Kind;
+import io.dsfm.ratis.metrics.MetricFamily;
+import io.dsfm.ratis.metrics.MetricFamily.Kind;
 
 /** The Ratis metrics that a node exports, with their Ratis names, Prometheus names and help texts. */
 enum RatisMetric {
@@ -77,10 +78,7 @@ enum RatisMetric {
 
     final String component;
     final String ratisName;
-    final String metricName;
-    final Kind kind;
-    final double factor;
-    final String help;
+    final MetricFamily family;
 
     /** A counter or a timer. */
     RatisMetric(String component, String ratisName, String metricName, String help) {
@@ -95,9 +93,6 @@ enum RatisMetric {
     RatisMetric(String component, String ratisName, String metricName, Kind kind, double factor, String help) {
         this.component = component;
         this.ratisName = ratisName;
-        this.metricName = metricName;
-        this.kind = kind;
-        this.factor = factor;
-        this.help = help;
+        this.family = new MetricFamily(metricName, kind, factor, help, ratisName.contains(PEER) ? "peer" : null);
     }
 }

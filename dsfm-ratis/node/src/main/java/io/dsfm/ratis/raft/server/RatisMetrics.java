@@ -44,16 +44,14 @@ final class RatisMetrics {
 
     private static void add(Exposition exposition, RatisMetricRegistryImpl registry, RatisMetric metric, String peer) {
         Metric found = registry.get(metric.ratisName.replace(RatisMetric.PEER, peer));
-        String label = peer.isEmpty() ? null : "peer";
+
         if (found instanceof Timer timer) {
             Snapshot times = timer.getSnapshot();
-            exposition.addTimes(
-                    metric.metricName, metric.help, timer.getCount(), times.getMedian(), times.get99thPercentile());
+            exposition.addTimes(metric.family, peer, timer.getCount(), times.getMedian(), times.get99thPercentile());
         } else if (found instanceof Counting counting) {
-            exposition.add(metric.metricName, metric.kind, metric.help, (double) counting.getCount(), label, peer);
+            exposition.add(metric.family, peer, (double) counting.getCount());
         } else if (found instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
-            double value = number.doubleValue() * metric.factor;
-            exposition.add(metric.metricName, metric.kind, metric.help, value, label, peer);
+            exposition.add(metric.family, peer, number.doubleValue());
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.metrics.NodeMetric.Kind;
+import io.dsfm.ratis.metrics.MetricFamily.Kind;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +48,7 @@ final class RatisTimers {
             MetricRegistryInfo info = created.getMetricRegistryInfo();
             String component = info.getMetricsComponentName();
             Stream<String> read = Arrays.stream(RatisMetric.values())
-                    .filter(metric -> metric.component.equals(component) && metric.kind == Kind.SUMMARY)
+                    .filter(metric -> metric.component.equals(component) && metric.family.kind() == Kind.SUMMARY)
                     .map(metric -> metric.ratisName);
             Stream.concat(read, OTHERS.getOrDefault(component, List.of()).stream())
                     .forEach(name -> created.getDropWizardMetricRegistry()

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.raft.storage;
 
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
@@ -9,7 +10,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -99,9 +99,7 @@ public record LogRecovery(RaftDirectory group, Watermark newest, boolean isAlone
      */
     private static void fsyncOpenSegment(Path segments) throws IOException {
         for (Path segment : FileTree.list(segments, "log_inprogress_*")) {
-            try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
-                file.force(true);
-            }
+            DurableFile.force(segment);
         }
     }
 
@@ -120,8 +118,6 @@ public record LogRecovery(RaftDirectory group, Watermark newest, boolean isAlone
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.allMatch(file -> file.getFileName().toString().equals(UNFINISHED_VOTE));
-        }
+        return FileTree.list(directory, "*").stream().allMatch(file -> file.endsWith(UNFINISHED_VOTE));
     }
 }

@@ -1,12 +1,11 @@
 package io.dsfm.ratis.raft.storage;
 
+import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.raft.segment.SegmentName;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
@@ -31,9 +30,7 @@ public final class StoredLogEnd {
             if (!segment.damage().isEmpty()) {
                 throw new DamagedLogException(String.join(", ", segment.damage()));
             }
-            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-                channel.force(false);
-            }
+            DurableFile.force(file);
             if (segment.lastIndex() >= 0) {
                 return new EntryId(segment.lastTerm(), segment.lastIndex());
             }
