@@ -57,13 +57,11 @@ public final class AbandonedData {
         }
     }
 
-    /** Describes a marked directory for the operator. */
     public static String describe(Path directory) throws IOException {
         return "this group was abandoned, and its remaining data is in a backup for a new group: directory=" + directory
                 + ", backup=" + String.join(", ", backups(directory));
     }
 
-    /** Explains how to undo the marking. */
     public static String remedy(Path directory) {
         return "to revive the old group, and only if no new group was restored from the backup, delete "
                 + directory.resolve(FILE) + " and the same file on the other nodes";

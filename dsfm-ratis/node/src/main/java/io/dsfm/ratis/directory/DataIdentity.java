@@ -35,10 +35,8 @@ public record DataIdentity(
      */
     public static final int CHANGED_MEMBERS_FORMAT = 2;
 
-    /** The name of the identity file. */
     public static final String FILE = "dsfm.properties";
 
-    /** The name of the identity file while it is being written. */
     static final String TEMP_FILE = FILE + DurableFile.TEMP_SUFFIX;
 
     private static final int MAX_FILE_BYTES = 64 << 10;

@@ -156,7 +156,6 @@ public interface NodeService {
     /** Starts a backup or returns its next chunk. */
     CompletableFuture<BackupPiece> backup(BackupRequest request);
 
-    /** Returns the differences that the node's shadows have found. */
     CompletableFuture<Differences> differences();
 
     /** Returns which application version executed which entries. */

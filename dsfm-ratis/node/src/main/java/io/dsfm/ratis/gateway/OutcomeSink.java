@@ -15,7 +15,6 @@ import io.dsfm.ratis.tls.Caller;
  */
 public interface OutcomeSink {
 
-    /** Returns the connection's client. */
     default Caller caller() {
         return Caller.ANYBODY;
     }
@@ -43,7 +42,6 @@ public interface OutcomeSink {
     /** Accepts the confirmation of an executed request's provisional result, in order with the results. */
     void onConfirmed(long clientId, long sessionId, long requestNumber, long index, long sequence);
 
-    /** Reports that a session requested on this connection is open. */
     void onSessionOpened(SessionOpened opened);
 
     void flush();

@@ -16,7 +16,6 @@ public final class RefusedException extends RuntimeException {
         this.refusal = refusal;
     }
 
-    /** Creates the exception for a refusal that names no leader. */
     public RefusedException(RefusalReason reason, String detail) {
         this(Refusal.newBuilder().setReason(reason).setDetail(detail).build());
     }

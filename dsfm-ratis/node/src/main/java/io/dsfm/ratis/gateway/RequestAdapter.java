@@ -194,7 +194,6 @@ final class RequestAdapter {
         }
     }
 
-    /** Handles the reader's remaining requests. */
     void onSubmits(SubmitReader request) {
         while (request.next()) {
             onSubmit(request);

@@ -34,7 +34,6 @@ final class SendBudget {
         this.connections = connections;
     }
 
-    /** Creates a budget sized for this JVM. */
     static SendBudget ofMemory(IntSupplier connections) {
         return new SendBudget(Runtime.getRuntime().maxMemory() / MEMORY_DIVISOR, connections);
     }
@@ -53,7 +52,6 @@ final class SendBudget {
         return waitingBytes.get() <= limitBytes || bytes <= shareBytes();
     }
 
-    /** Returns each connection's equal share of the limit. */
     long shareBytes() {
         return limitBytes / Math.max(1, connections.getAsInt());
     }

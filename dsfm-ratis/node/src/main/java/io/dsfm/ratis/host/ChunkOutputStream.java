@@ -11,7 +11,6 @@ import java.io.OutputStream;
  */
 public final class ChunkOutputStream extends OutputStream {
 
-    /** The maximum size of a chunk. */
     public static final int BYTES = 32 << 10;
 
     private final Link link;

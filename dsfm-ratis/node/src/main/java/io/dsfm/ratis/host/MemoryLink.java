@@ -42,10 +42,8 @@ final class MemoryLink implements Link {
     private final byte[] wakeBytes = new byte[64];
     private final long spinNanos;
     private final int lengthMax;
-    /** The message being received. */
     private Message message = new Message();
 
-    /** Whether a fragmented message is partly received. */
     private boolean isPartial;
 
     private volatile long waits;

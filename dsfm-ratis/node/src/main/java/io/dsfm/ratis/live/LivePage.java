@@ -56,7 +56,6 @@ public final class LivePage {
         this.poller = new GroupPoller(config, ClientTls.of(config.get(), "configuration"), own, results);
     }
 
-    /** Returns the routes of this page together with {@code others}. */
     public HttpSite site(Map<String, HttpPage> others) {
         Map<String, HttpPage> pages = new LinkedHashMap<>(others);
         String uplot = UPLOT + uplotVersion() + "/dist/";

@@ -48,7 +48,6 @@ public final class Exposition {
     private final Labels common;
     private final Map<MetricFamily, List<DataPointSnapshot>> families = new HashMap<>();
 
-    /** The response to a scrape. */
     public record Page(String contentType, byte[] body) {}
 
     /** Creates an empty exposition that labels every value with the group and node. */
@@ -97,7 +96,6 @@ public final class Exposition {
         add(metric, times.labels(labels(metric, labelValue)).build());
     }
 
-    /** Adds a summary with a count and a total duration. */
     public void addTotal(MetricFamily metric, String labelValue, long count, long nanos) {
         var total = SummaryDataPointSnapshot.builder().count(count).sum(nanos * NANOS);
         add(metric, total.labels(labels(metric, labelValue)).build());

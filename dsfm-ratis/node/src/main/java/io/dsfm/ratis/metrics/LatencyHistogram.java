@@ -26,7 +26,6 @@ public final class LatencyHistogram implements Metric, Counting {
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_NANOS.length + 1);
     private final AtomicLong sumNanos = new AtomicLong();
 
-    /** Records the same duration {@code times} times. */
     public void record(long nanos, int times) {
         int found = Arrays.binarySearch(BOUNDS_NANOS, nanos);
         int bucket = found >= 0 ? found : -found - 1;

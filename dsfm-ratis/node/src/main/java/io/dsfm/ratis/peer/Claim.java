@@ -23,7 +23,6 @@ public record Claim(long sinceMillis, boolean hasLeader) {
         /** Claims every node, and ignores all claims. */
         Exchange NONE = new Exchange() {};
 
-        /** Returns the claim of this node's group on another node. */
         default Claim claimOn(String node) {
             return IMPLIED;
         }

@@ -10,7 +10,6 @@ public interface PeerBody {
     /** Serializes the message into a buffer that has exactly {@link #sizeBytes} remaining. */
     void writeTo(ByteBuffer target);
 
-    /** Wraps a message that is already serialized. */
     static PeerBody of(byte[] bytes) {
         return new PeerBody() {
             @Override

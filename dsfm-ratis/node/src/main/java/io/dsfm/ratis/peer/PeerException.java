@@ -21,7 +21,6 @@ public final class PeerException extends IOException {
         this.isWithoutLink = isWithoutLink;
     }
 
-    /** The link was lost while the request was in flight. */
     public static PeerException linkLost(String message) {
         return new PeerException(message, true, false);
     }

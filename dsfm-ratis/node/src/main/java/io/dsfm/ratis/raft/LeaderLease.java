@@ -25,7 +25,6 @@ public final class LeaderLease {
         this.others = others;
     }
 
-    /** Sets the other voters after a membership change. */
     public void onVoters(Set<String> nodes) {
         voters = Set.copyOf(nodes);
     }

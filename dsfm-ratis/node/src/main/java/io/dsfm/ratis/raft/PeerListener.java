@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
  */
 public interface PeerListener {
 
-    /** Another node sent a {@link PeerMessage#PROGRESS} message. */
     void onProgress(String from, byte[] body);
 
     /** Another node sent a {@link PeerMessage#PROGRESS} request with a body. Returns the reply. */

@@ -39,7 +39,6 @@ public interface RaftStatus {
     /** The highest index whose commit the {@link RaftListener} has processed. */
     long appliedIndex();
 
-    /** The newest configuration in the log. */
     Membership membership();
 
     /**

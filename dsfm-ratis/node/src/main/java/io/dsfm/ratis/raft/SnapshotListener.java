@@ -12,7 +12,6 @@ public interface SnapshotListener {
     /** This node starts sending a snapshot whose last included index is {@code index}. */
     void onSending(String to, long index);
 
-    /** The follower has acknowledged a chunk of this size. */
     default void onChunkSent(String to, int sizeBytes) {}
 
     /** The follower has the snapshot or no longer needs it. */

@@ -35,7 +35,6 @@ public final class RemovalProtocol {
         this.hasLease = hasLease;
     }
 
-    /** Called when this node hears from a leader. */
     public void onHeard(int tick) {
         heardTick = tick;
     }

@@ -30,7 +30,6 @@ final class WaitingEntry {
         this.bytesMax = bytesMax;
     }
 
-    /** Adds the reader's current request. */
     void add(SubmitReader request, Owner sender, @Nullable RequestKey key, String caller, OutcomeSink sink) {
         int length = request.inputBytes();
         ReleaseLevel level = InputPath.level(request);
@@ -55,7 +54,6 @@ final class WaitingEntry {
         isUrgent |= level != ReleaseLevel.LOCAL;
     }
 
-    /** Adds an input without a payload. */
     void add(Input input, @Nullable OutcomeSink sink) {
         makeRoom(InputBatchCodec.sizeBytes(input));
         InputBatchCodec.write(encoded, input);

@@ -9,7 +9,6 @@ import io.dsfm.ratis.core.CheckpointMismatch;
  */
 public interface InstanceListener {
 
-    /** The instance has new progress or outcomes. */
     void onProgress(Instance instance);
 
     /** After a truncation, the instance has rolled back to {@code index} or earlier. */

@@ -52,7 +52,6 @@ public final class FollowerTracker {
         return busy.contains(node);
     }
 
-    /** Whether a node is loading a snapshot. */
     public synchronized boolean isRestoring(String node) {
         return restoring.contains(node);
     }

@@ -212,7 +212,6 @@ public final class Members {
         return ids.all().contains(node);
     }
 
-    /** Returns all members in the form sent to clients. */
     public List<Member> all() {
         return list.all()
                 .map(member -> Member.newBuilder()

@@ -34,7 +34,6 @@ final class PendingQueries {
         }
     }
 
-    /** Queries that await an answer. */
     private final Set<Held> asked = new LinkedHashSet<>();
     /** Held answers in release order, so that each step inspects only the head of the queue. */
     private final PriorityQueue<Held> answered = new PriorityQueue<>(

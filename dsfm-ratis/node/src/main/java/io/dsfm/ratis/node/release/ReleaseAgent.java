@@ -376,7 +376,6 @@ public final class ReleaseAgent {
         command(() -> publisher.detach(clientIds, sink));
     }
 
-    /** Sends the new leader to every attached client. */
     public void announce(Leader leader) {
         command(() -> publisher.announce(leader));
     }

@@ -41,7 +41,6 @@ class RemoteMachine implements PipelinedMachine {
     private final ArrayDeque<Announced> unsent = new ArrayDeque<>();
     /** The number of inputs sent and not yet answered. */
     private int inFlight;
-    /** The sequence of the next output to receive. */
     private long nextSequence;
 
     private record Announced(

@@ -47,7 +47,6 @@ final class PendingRequests {
         return request;
     }
 
-    /** A reply or keep-alive arrived from the node. */
     void onHeard() {
         heardNanos = System.nanoTime();
     }
@@ -72,7 +71,6 @@ final class PendingRequests {
         }
     }
 
-    /** Fails all requests that were sent on this connection. */
     void onLost(Channel lost) {
         PeerException failure = PeerException.linkLost("connection lost: node=" + node);
         failIf(request -> request.channel() == lost, request -> failure);

@@ -21,7 +21,6 @@ final class CommitNotifier {
     private final LongSupplier nanoClock;
     private final Runnable onDue;
     private volatile boolean isScheduled;
-    /** The last commit index sent to the follower. */
     private long sentIndex = -1;
     /** When an unsent commit index was first seen; valid while {@code isPending}. */
     private long sinceNanos;

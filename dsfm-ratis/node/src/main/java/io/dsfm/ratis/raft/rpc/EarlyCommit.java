@@ -59,7 +59,6 @@ final class EarlyCommit {
         this.executor = executor;
     }
 
-    /** A follower's match index has advanced. */
     void onMatched() {
         // Read the term first, so that match indices are never counted for a later term.
         long term = division.getInfo().getCurrentTerm();

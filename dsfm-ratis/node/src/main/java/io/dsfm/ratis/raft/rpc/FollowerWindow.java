@@ -66,7 +66,6 @@ final class FollowerWindow {
         return sent.epoch() == epoch;
     }
 
-    /** The follower accepted a request. */
     void onSuccess() {
         isFirstAnswered = true;
     }

@@ -75,7 +75,6 @@ public final class ReadQuorum {
         return round;
     }
 
-    /** A follower's confirmed round has advanced. */
     void onConfirmed(RaftServer.Division division) {
         RaftConfiguration members = division.getRaftConf();
         List<Waiting> confirmed = new ArrayList<>();

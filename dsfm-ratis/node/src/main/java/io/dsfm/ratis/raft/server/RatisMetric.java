@@ -73,7 +73,6 @@ enum RatisMetric {
             1e-3,
             "Time since a follower last replied to the leader.");
 
-    /** The placeholder for a peer's id. */
     static final String PEER = "%s";
 
     final String component;

@@ -17,7 +17,6 @@ import java.util.Properties;
  */
 public record StoredVote(long term, String candidate) {
 
-    /** No vote has been cast in this term. */
     public static final String NO_VOTE = "";
 
     private static final String TERM = "term";
