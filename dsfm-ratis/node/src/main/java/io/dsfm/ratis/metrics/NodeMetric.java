@@ -224,6 +224,8 @@ public enum NodeMetric {
             Arrays.stream(values()).collect(Collectors.toMap(NodeMetric::source, Function.identity()));
 
     private final String source;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
     private final MetricFamily family;
 
     NodeMetric(String source, String metricName, String help) {

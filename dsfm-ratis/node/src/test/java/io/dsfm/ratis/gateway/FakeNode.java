@@ -155,7 +155,10 @@ public final class FakeNode implements NodeService, AutoCloseable {
     @Override
     public HostPort tunnelTarget(String address) {
         HostPort target = tunnels.get(address);
-        return target == null ? NodeService.super.tunnelTarget(address) : target;
+        if (target == null) {
+            throw new RefusedException(RefusalReason.INVALID, "that node opens no tunnels");
+        }
+        return target;
     }
 
     public String name() {
@@ -345,7 +348,8 @@ public final class FakeNode implements NodeService, AutoCloseable {
     @Override
     public CompletableFuture<Void> changeMember(MemberRequest request) {
         if (!leads() || request.getAction() != MemberAction.REMOVE_MEMBER) {
-            return NodeService.super.changeMember(request);
+            return CompletableFuture.failedFuture(
+                    new RefusedException(RefusalReason.FAILED, "this node does not support membership changes"));
         }
         group.voters.remove(request.getNode());
         return CompletableFuture.completedFuture(null);

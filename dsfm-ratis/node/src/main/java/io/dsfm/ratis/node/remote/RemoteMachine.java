@@ -41,6 +41,7 @@ class RemoteMachine implements PipelinedMachine {
     private final ArrayDeque<Announced> unsent = new ArrayDeque<>();
     /** The number of inputs sent and not yet answered. */
     private int inFlight;
+
     private long nextSequence;
 
     private record Announced(

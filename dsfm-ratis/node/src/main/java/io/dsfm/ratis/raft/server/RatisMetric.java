@@ -77,6 +77,8 @@ enum RatisMetric {
 
     final String component;
     final String ratisName;
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
     final MetricFamily family;
 
     /** A counter or a timer. */
