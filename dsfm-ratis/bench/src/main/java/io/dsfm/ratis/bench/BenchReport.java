@@ -61,19 +61,16 @@ public record BenchReport(
                 .max();
     }
 
-    /** Renders this run for the terminal. */
     public String text() {
         return BenchTables.of(this).text(false);
     }
 
-    /** Renders this run as JSON. */
     public String json() {
-        return BenchJson.format(this);
+        return json(List.of(this));
     }
 
-    /** Renders one or more runs as JSON. */
     public static String json(List<BenchReport> reports) {
-        return reports.size() == 1 ? reports.get(0).json() : BenchJson.format(reports);
+        return BenchJson.format(reports);
     }
 
     /** Renders one or more runs as a self-contained HTML page with plots. */

@@ -39,7 +39,6 @@ public final class ClientProcess implements OrderEntry {
     static final long ALL = 0;
 
     private static final int HEAP_MEGABYTES = 128;
-    /** The exit status after SIGKILL. */
     private static final int KILLED_STATUS = 137;
 
     /**
@@ -88,12 +87,10 @@ public final class ClientProcess implements OrderEntry {
         if (incarnation != null) {
             throw new IllegalStateException("client process is already running: pid=" + pid());
         }
-        Incarnation started = new Incarnation(SupervisedProcess.startPiped(
-                new ProcessBuilder(command)
-                        .directory(log.toAbsolutePath().getParent().toFile()),
-                log));
-        incarnation = started;
-        return started.resume(outstanding);
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(log.toAbsolutePath().getParent().toFile());
+        incarnation = new Incarnation(SupervisedProcess.startPiped(builder, log));
+        return incarnation.resume(outstanding);
     }
 
     @Override
@@ -124,26 +121,23 @@ public final class ClientProcess implements OrderEntry {
         return Optional.ofNullable(end).map(Throwable::getMessage);
     }
 
-    /** The pid of the current process. */
     public long pid() {
         return running().process.pid();
     }
 
     private Incarnation running() {
-        Incarnation present = incarnation;
-        if (present == null) {
+        if (incarnation == null) {
             throw new IllegalStateException("client process is not running: log=" + log);
         }
-        return present;
+        return incarnation;
     }
 
     /** Kills the process. The group keeps the client's session. */
     @Override
     public void close() {
-        Incarnation present = incarnation;
-        if (present != null) {
+        if (incarnation != null) {
             try {
-                present.kill();
+                incarnation.kill();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (TimeoutException | IllegalStateException e) {

@@ -110,7 +110,6 @@ final class Book {
         touchedHighTicks = given.touchedHighTicks();
     }
 
-    /** Adds a trade to the statistics. */
     void traded(long priceTicks, long lots) {
         if (trades == 0) {
             firstTicks = priceTicks;
@@ -139,7 +138,6 @@ final class Book {
         touchedHighTicks = lastTicks;
     }
 
-    /** Whether a trade has reached the stop price. */
     boolean isReached(Side side, long stopPriceTicks) {
         return side == Side.BUY
                 ? stopPriceTicks <= touchedHighTicks
@@ -177,13 +175,6 @@ final class Book {
             throw new IllegalStateException("invalid saved symbol terms: state=" + words[0] + ", feed=" + words[1]);
         }
         terms(new SymbolTerms(state, feed, (int) words[2], words[3], words[4]));
-        firstTicks = words[5];
-        lastTicks = words[6];
-        highTicks = words[7];
-        lowTicks = words[8];
-        trades = words[9];
-        tradedLots = words[10];
-        touchedLowTicks = words[11];
-        touchedHighTicks = words[12];
+        statistics(new Statistics(words[5], words[6], words[7], words[8], words[9], words[10], words[11], words[12]));
     }
 }

@@ -45,11 +45,6 @@ final class Orders {
         return records.orders.used();
     }
 
-    /** The number of orders that have an extension. */
-    int extended() {
-        return records.extensions.used();
-    }
-
     /** The order with this key, or {@link RecordPool#NONE}. */
     int find(long clientId, long orderId) {
         return index.find(OrderIndex.hash(clientId, orderId), clientId, orderId);
@@ -67,7 +62,6 @@ final class Orders {
         return levels.ladder(records.ladder(order));
     }
 
-    /** Copies all of an order's fields. */
     void load(int order, Incoming into) {
         records.load(order, into);
         PriceLadder ladder = ladderOf(order);
@@ -164,7 +158,6 @@ final class Orders {
         move(order, moved);
     }
 
-    /** Undoes the last {@link #add}. */
     void undoAddition(int order) {
         leave(ladderOf(order), order, records.orders.page(order), RecordPool.offset(order));
     }

@@ -6,6 +6,7 @@ import io.dsfm.sample.matching.domain.Statistics;
 import io.dsfm.sample.matching.domain.SymbolState;
 import io.dsfm.sample.matching.domain.SymbolTerms;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +15,10 @@ final class Book {
 
     final int symbolId;
     final String name;
-    final Queues bids = Queues.highestFirst();
-    final Queues asks = Queues.lowestFirst();
-    final Queues waitingBuys = Queues.lowestFirst();
-    final Queues waitingSells = Queues.highestFirst();
+    final Queues bids = new Queues(Comparator.reverseOrder());
+    final Queues asks = new Queues(Comparator.naturalOrder());
+    final Queues waitingBuys = new Queues(Comparator.naturalOrder());
+    final Queues waitingSells = new Queues(Comparator.reverseOrder());
     private final long identity;
 
     SymbolTerms terms;
@@ -40,7 +41,6 @@ final class Book {
         return side == Side.BUY ? bids : asks;
     }
 
-    /** The queues in which an order belongs. */
     Queues queues(Order order) {
         if (order.isWaiting()) {
             return order.side == Side.BUY ? waitingBuys : waitingSells;
@@ -65,7 +65,6 @@ final class Book {
         return inOrder;
     }
 
-    /** Adds a trade to the statistics. */
     void traded(long priceTicks, long lots) {
         Statistics s = statistics;
         boolean isFirst = s.trades() == 0;
@@ -80,7 +79,6 @@ final class Book {
                 Math.max(s.touchedHighTicks(), priceTicks));
     }
 
-    /** Whether a trade has reached the order's stop price. */
     boolean isReached(Order order) {
         if (order.side == Side.BUY) {
             return order.stopPriceTicks <= statistics.touchedHighTicks();

@@ -177,11 +177,7 @@ public final class SpiLedger implements StateMachine, Revertible {
         }
     }
 
-    /** Provides the ledger on {@link Balances.Tree}. */
     public static final class OnTree extends Provider {
-
-        /** For {@link java.util.ServiceLoader}. */
-        public OnTree() {}
 
         @Override
         public String variant() {
@@ -194,11 +190,7 @@ public final class SpiLedger implements StateMachine, Revertible {
         }
     }
 
-    /** Provides the ledger on {@link Balances.Hash}. */
     public static final class OnHash extends Provider {
-
-        /** For {@link java.util.ServiceLoader}. */
-        public OnHash() {}
 
         @Override
         public String variant() {

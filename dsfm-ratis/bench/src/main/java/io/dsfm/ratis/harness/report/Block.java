@@ -6,13 +6,11 @@ import java.util.Map;
 /** One element of a report's section. */
 public sealed interface Block permits Text, Table, Plot, Block.Items, Block.Tiles, Block.Shares, Block.Html {
 
-    /** Whether there is nothing to show. */
     boolean isEmpty();
 
     /** A bulleted list. */
     record Items(List<Text> items) implements Block {
 
-        /** A list whose items all have the same tone. */
         public static Items of(Text.Tone tone, List<String> items) {
             return new Items(items.stream().map(tone::of).toList());
         }
@@ -35,10 +33,8 @@ public sealed interface Block permits Text, Table, Plot, Block.Items, Block.Tile
     record Shares(Map<String, Long> counts) implements Block {
 
         double share(long count) {
-            return (double) count
-                    / Math.max(
-                            1,
-                            counts.values().stream().mapToLong(Long::longValue).sum());
+            long total = counts.values().stream().mapToLong(Long::longValue).sum();
+            return (double) count / Math.max(1, total);
         }
 
         @Override
