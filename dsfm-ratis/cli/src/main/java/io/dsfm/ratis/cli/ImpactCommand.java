@@ -51,6 +51,8 @@ final class ImpactCommand extends PastCommand {
     public Integer call() throws Exception {
         try (fork) {
             return super.call();
+        } catch (NoClassDefFoundError e) {
+            throw usageError("a jar lacks the class " + e.getMessage() + "; use one that includes its libraries");
         }
     }
 
