@@ -25,7 +25,7 @@ import java.io.UncheckedIOException;
  * @param knowsChanges whether it supports membership changes
  * @param addresses its addresses for clients
  * @param claim how firmly its group claims the receiver
- * @param keysVersion see {@link PeerNetwork#KEYS_VERSION}; version 1 reads this byte as a boolean
+ * @param keysVersion see {@link PeerNetwork#KEYS_VERSION}; a node of version 1 reads this byte as a boolean
  * @param secret see {@link PeerNetwork#secret}; sent from {@code keysVersion} 3 on
  */
 record Hello(
