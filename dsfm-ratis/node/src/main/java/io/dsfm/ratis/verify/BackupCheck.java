@@ -1,12 +1,11 @@
 package io.dsfm.ratis.verify;
 
 import io.dsfm.ratis.core.InputBatchCodec;
-import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.node.backup.StoredBackup;
 import io.dsfm.ratis.node.backup.format.BackupEntry;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
-import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -40,28 +39,15 @@ public final class BackupCheck {
                     + Instant.ofEpochMilli(header.takenMillis());
             backup.jars(null).forEach(jar -> parts.add("jar: " + jar));
             if (header.hasSnapshot()) {
-                parts.add("snapshot: " + SnapshotsCheck.extent(snapshot(backup)));
+                String extent = SnapshotsCheck.extent(StoredBackup.snapshotHeader(backup));
+                backup.snapshot().transferTo(OutputStream.nullOutputStream());
+                parts.add("snapshot: " + extent);
             }
             parts.add("log: " + log(backup));
             return new Findings(subject, parts, List.of());
         } catch (DamagedBackupException | IllegalArgumentException e) {
             return new Findings(subject, parts, List.of(new Finding(file + " (" + e.getMessage() + ")", REMEDY)));
         }
-    }
-
-    private static SnapshotHeader snapshot(BackupReader backup) throws IOException {
-        BackupHeader.Origin origin = backup.header().origin();
-        SnapshotFile.Identity identity =
-                new SnapshotFile.Identity(origin.group(), origin.application(), origin.specificationVersion());
-        SnapshotHeader[] head = new SnapshotHeader[1];
-        InputStream file = backup.snapshot();
-        SnapshotFile.readVerified(
-                file,
-                backup.header().snapshotBytes(),
-                identity,
-                (version, content) -> head[0] = SnapshotHeader.readFrom(content));
-        file.transferTo(OutputStream.nullOutputStream());
-        return head[0];
     }
 
     private static String log(BackupReader backup) throws IOException {

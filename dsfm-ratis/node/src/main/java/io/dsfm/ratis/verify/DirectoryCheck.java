@@ -5,6 +5,7 @@ import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.directory.DataIdentity;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.directory.RestoredDirectory;
 import io.dsfm.ratis.node.join.JoinStateFile;
 import io.dsfm.ratis.node.log.SkipFile;
@@ -17,11 +18,9 @@ import io.dsfm.ratis.raft.storage.DamagedLogException;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.StoredVote;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -240,11 +239,8 @@ public final class DirectoryCheck {
             directories.add(group.segments());
         }
         for (Path each : directories) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(each)) {
-                for (Path file : files) {
-                    BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-                    fingerprints.put(file, attributes.size() + " " + attributes.lastModifiedTime());
-                }
+            for (Path file : FileTree.list(each, "*")) {
+                fingerprints.put(file, Files.size(file) + " " + Files.getLastModifiedTime(file));
             }
         }
         return fingerprints;

@@ -11,14 +11,11 @@ import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.node.backup.RestoreException.Kind;
 import io.dsfm.ratis.node.backup.format.BackupEntry;
-import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
-import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
@@ -98,14 +95,8 @@ final class BackupReplay implements AutoCloseable {
     }
 
     private void restoreSnapshot() throws IOException, RestoreException {
-        BackupHeader header = backup.header();
-        SnapshotFile.Identity identity = new SnapshotFile.Identity(
-                header.origin().group(),
-                header.origin().application(),
-                header.origin().specificationVersion());
-        InputStream file = backup.snapshot();
         try {
-            SnapshotFile.readVerified(file, header.snapshotBytes(), identity, replica::restoreSnapshot);
+            StoredBackup.readSnapshot(backup, replica::restoreSnapshot);
         } catch (VersionException e) {
             throw missing(e);
         } catch (IOException | RuntimeException e) {
@@ -117,7 +108,7 @@ final class BackupReplay implements AutoCloseable {
                     "variant " + provider.variant() + " cannot restore the snapshot in the backup: " + e,
                     e);
         }
-        file.transferTo(OutputStream.nullOutputStream()); // verifies the remaining checksums
+        backup.snapshot().transferTo(OutputStream.nullOutputStream()); // verifies the remaining checksums
         if (replica.sequence() > until.sequence() || replica.timestampNanos() > until.timestampNanos()) {
             throw new RestoreException(
                     Kind.NOT_THERE,
@@ -163,8 +154,7 @@ final class BackupReplay implements AutoCloseable {
                 e);
     }
 
-    /** Describes the replica's progress for messages. */
-    String reached() {
+    private String reached() {
         return "sequence=" + replica.sequence() + ", time=" + Instant.ofEpochSecond(0, replica.timestampNanos());
     }
 

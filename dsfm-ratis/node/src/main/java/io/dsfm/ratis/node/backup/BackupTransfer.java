@@ -7,6 +7,7 @@ import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,7 @@ final class BackupTransfer {
         Exception failure = null;
         try (ChunkStream chunks = new ChunkStream()) {
             content.writeTo(chunks);
-            chunks.finish();
+            chunks.sendChunk(true);
         } catch (IOException | DamagedDataException | RuntimeException e) {
             failure = e;
             LOG.info("backup aborted: {}", e.toString());
@@ -116,8 +117,7 @@ final class BackupTransfer {
 
     /** Cuts the stream into chunks and sends one in reply to each request. */
     private final class ChunkStream extends OutputStream {
-        private final byte[] chunk = new byte[CHUNK_BYTES];
-        private int length;
+        private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
 
         @Override
         public void write(int b) throws IOException {
@@ -127,24 +127,19 @@ final class BackupTransfer {
         @Override
         public void write(byte[] bytes, int offset, int count) throws IOException {
             for (int done = 0; done < count; ) {
-                if (length == chunk.length) {
+                if (!chunk.hasRemaining()) {
                     sendChunk(false);
                 }
-                int taken = Math.min(count - done, chunk.length - length);
-                System.arraycopy(bytes, offset + done, chunk, length, taken);
-                length += taken;
+                int taken = Math.min(count - done, chunk.remaining());
+                chunk.put(bytes, offset + done, taken);
                 done += taken;
             }
-        }
-
-        void finish() throws IOException {
-            sendChunk(true);
         }
 
         private void sendChunk(boolean isLast) throws IOException {
             BackupPiece full = BackupPiece.newBuilder()
                     .setBackupId(id)
-                    .setData(ByteString.copyFrom(chunk, 0, length))
+                    .setData(ByteString.copyFrom(chunk.flip()))
                     .setLast(isLast)
                     .build();
             try {
@@ -156,7 +151,7 @@ final class BackupTransfer {
             if (isAbandoned) {
                 throw new IOException("no request for the next chunk within " + timeout.toSeconds() + " s");
             }
-            length = 0;
+            chunk.clear();
         }
     }
 }

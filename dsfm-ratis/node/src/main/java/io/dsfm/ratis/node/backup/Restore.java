@@ -48,7 +48,7 @@ public final class Restore {
     private final NodeConfig config;
     private final String where;
     private final StateMachineProvider provider;
-    private final List<StateMachineProvider> others;
+    private final List<StateMachineProvider> configured;
     private final RestorePoint until;
 
     /**
@@ -68,7 +68,7 @@ public final class Restore {
         this.config = config;
         this.where = where;
         this.provider = provider;
-        this.others = List.copyOf(others);
+        this.configured = Stream.concat(Stream.of(provider), others.stream()).toList();
         this.until = until;
     }
 
@@ -90,32 +90,27 @@ public final class Restore {
      */
     public Restored run(InputStream stream, Path name)
             throws IOException, ConfigException, DamagedDataException, RestoreException {
-        BackupReader backup;
         try {
-            backup = new BackupReader(stream);
+            return restore(new BackupReader(stream), name);
         } catch (DamagedBackupException e) {
-            throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
+            throw damaged(name, e, 0);
         }
+    }
+
+    private Restored restore(BackupReader backup, Path name)
+            throws IOException, ConfigException, DamagedDataException, RestoreException {
         requireNewName(backup.header().origin());
         Path temporary = Files.createTempDirectory("dsfm-jars");
         try (RestoredDirectory directory = RestoredDirectory.begin(config);
-                BackupReplay replay =
-                        replay(backup, name, config.network().deploy() ? config.dataDirectory() : temporary)) {
+                BackupReplay replay = replay(backup, config.network().deploy() ? config.dataDirectory() : temporary)) {
             Replica replica;
             try {
                 replica = replay.run();
             } catch (DamagedBackupException | IllegalArgumentException e) {
-                throw new DamagedDataException(
-                        name,
-                        String.valueOf(e.getMessage()),
-                        "use another backup"
-                                + (replay.sequence() == 0
-                                        ? ""
-                                        : ", or restore the intact part of this one with --until "
-                                                + replay.sequence()));
+                throw damaged(name, e, replay.sequence());
             }
             if (!config.network().deploy()) {
-                requireCompatible(backup.header().origin().with(replica.version()), configured());
+                requireCompatible(backup.header().origin().with(replica.version()), configured);
             }
             long identity = identity(backup.header(), replica);
             write(config, replica, identity);
@@ -165,23 +160,20 @@ public final class Restore {
                 identity);
     }
 
-    private List<StateMachineProvider> configured() {
-        return Stream.concat(Stream.of(provider), others.stream()).toList();
+    private static DamagedDataException damaged(Path name, Exception failure, long intactSequence) {
+        String part =
+                intactSequence == 0 ? "" : ", or restore the intact part of this one with --until " + intactSequence;
+        return new DamagedDataException(name, String.valueOf(failure.getMessage()), "use another backup" + part);
     }
 
     /** Unpacks the backup's jars into a directory, and prepares the replay. */
-    private BackupReplay replay(BackupReader backup, Path name, Path directory)
-            throws IOException, ConfigException, DamagedDataException {
+    private BackupReplay replay(BackupReader backup, Path directory) throws IOException, ConfigException {
         Path folder = directory.resolve(StoredJar.FOLDER);
-        try {
-            for (String jar : backup.jars(folder)) {
-                DurableFile.force(folder.resolve(jar));
-                DurableFile.force(folder);
-            }
-        } catch (DamagedBackupException e) {
-            throw new DamagedDataException(name, String.valueOf(e.getMessage()), "use another backup");
+        for (String jar : backup.jars(folder)) {
+            DurableFile.force(folder.resolve(jar));
+            DurableFile.force(folder);
         }
-        List<StateMachineProvider> builds = new ArrayList<>(configured());
+        List<StateMachineProvider> builds = new ArrayList<>(configured);
         for (StoredJar jar : StoredJar.in(directory)) {
             // Without deployment, a jar runs only to bridge a version that the configuration lacks.
             if (!config.network().deploy()

@@ -39,15 +39,14 @@ final class SnapshotAndLog implements Closeable {
     private final int snapshotVersion;
     private final OpenSegments log;
 
-    private SnapshotAndLog(
-            @Nullable SnapshotName snapshot,
-            @Nullable FileChannel snapshotFile,
-            int snapshotVersion,
-            OpenSegments log) {
+    private SnapshotAndLog(@Nullable SnapshotName snapshot, OpenSegments log) throws IOException {
         this.snapshot = snapshot;
-        this.snapshotFile = snapshotFile;
-        this.snapshotVersion = snapshotVersion;
         this.log = log;
+        if (snapshot != null) {
+            SnapshotFile.verify(snapshot.file());
+        }
+        snapshotVersion = snapshot == null ? Versions.ANY : SnapshotFile.versionOf(snapshot.file());
+        snapshotFile = snapshot == null ? null : StepwiseTruncation.openForReading(snapshot.file());
     }
 
     /** Which part of the data to open. */
@@ -128,20 +127,13 @@ final class SnapshotAndLog implements Closeable {
                 group.segments(), snapshot == null ? -1 : snapshot.index(), extent == Extent.SALVAGE);
         boolean isUsable =
                 (extent == Extent.SALVAGE || log.missing().isEmpty()) && (snapshot != null || !log.isEmpty());
-        FileChannel file = null;
-        int version = Versions.ANY;
         SnapshotAndLog opened = null;
         try {
-            if (isUsable && snapshot != null) {
-                SnapshotFile.verify(snapshot.file());
-                version = SnapshotFile.versionOf(snapshot.file());
-                file = StepwiseTruncation.openForReading(snapshot.file());
-            }
-            opened = isUsable ? new SnapshotAndLog(snapshot, file, version, log) : null;
+            opened = isUsable ? new SnapshotAndLog(snapshot, log) : null;
             return opened;
         } finally {
             if (opened == null) {
-                new SnapshotAndLog(snapshot, file, version, log).close();
+                log.close();
             }
         }
     }

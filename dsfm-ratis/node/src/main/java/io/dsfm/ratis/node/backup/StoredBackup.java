@@ -2,13 +2,16 @@ package io.dsfm.ratis.node.backup;
 
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.node.backup.SnapshotAndLog.Extent;
 import io.dsfm.ratis.node.backup.format.BackupEntry;
 import io.dsfm.ratis.node.backup.format.BackupHeader;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
+import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.backup.format.BackupWriter;
 import io.dsfm.ratis.node.log.SkipFile;
+import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.raft.segment.DamagedSegmentException;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
@@ -19,7 +22,7 @@ import java.security.SecureRandom;
 import java.util.List;
 
 /**
- * Writes a backup from a node's data directory.
+ * Writes a backup from a node's data directory, and reads the snapshot in one.
  *
  * <p>Threading: stateless; blocks on file reads and on the output stream.
  */
@@ -106,5 +109,18 @@ public final class StoredBackup {
             throw new IOException(
                     "the log ends before the requested entry: lastIndex=" + last[0] + ", wantedIndex=" + throughIndex);
         }
+    }
+
+    /** Passes the content of a backup's snapshot to a reader, which may stop early. */
+    static void readSnapshot(BackupReader backup, SnapshotFile.Reader reader) throws IOException {
+        Origin origin = backup.header().origin();
+        var identity = new SnapshotFile.Identity(origin.group(), origin.application(), origin.specificationVersion());
+        SnapshotFile.readVerified(backup.snapshot(), backup.header().snapshotBytes(), identity, reader);
+    }
+
+    public static SnapshotHeader snapshotHeader(BackupReader backup) throws IOException {
+        SnapshotHeader[] header = new SnapshotHeader[1];
+        readSnapshot(backup, (version, content) -> header[0] = SnapshotHeader.readFrom(content));
+        return header[0];
     }
 }

@@ -3,13 +3,14 @@ package io.dsfm.ratis.node.backup.format;
 import io.dsfm.ratis.node.backup.format.BackupHeader.Origin;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -31,7 +32,7 @@ public final class BackupReader {
     /** Upper bound on the size of an entry, and therefore of a record. */
     private static final int CONTENT_BYTES_MAX = 65 << 20;
 
-    private final DataInputStream in;
+    private final InputStream in;
     private final CRC32C crc = new CRC32C();
     private final BackupHeader header;
     private final SnapshotStream snapshot;
@@ -47,22 +48,19 @@ public final class BackupReader {
 
     /** Whether a stream starts with the magic number. Consumes up to {@link #MARK_BYTES} bytes. */
     public static boolean isBackup(InputStream stream) throws IOException {
-        byte[] magic = stream.readNBytes(MARK_BYTES);
-        return magic.length == MARK_BYTES
-                && new DataInputStream(new ByteArrayInputStream(magic)).readLong() == BackupWriter.MAGIC;
+        return Arrays.equals(stream.readNBytes(MARK_BYTES), BackupWriter.MAGIC);
     }
 
     /** Reads the header. */
     public BackupReader(InputStream stream) throws IOException {
-        in = new DataInputStream(stream);
-        byte[] magic = in.readNBytes(MARK_BYTES);
-        if (!isBackup(new ByteArrayInputStream(magic))) {
+        in = stream;
+        if (!isBackup(in)) {
             throw new DamagedBackupException("not a backup file");
         }
-        crc.update(magic);
+        crc.update(BackupWriter.MAGIC);
         position = MARK_BYTES;
         header = readHeader(content(RecordKind.HEADER));
-        snapshot = new SnapshotStream(Math.max(0, header.snapshotBytes()));
+        snapshot = new SnapshotStream();
     }
 
     private BackupHeader readHeader(byte[] content) throws IOException {
@@ -128,13 +126,13 @@ public final class BackupReader {
         }
         Content next = record();
         DataInputStream fields = new DataInputStream(new ByteArrayInputStream(next.bytes()));
-        if (next.kind() == RecordKind.ENTRY && next.bytes().length >= 2 * Long.BYTES) {
+        if (next.code() == RecordKind.ENTRY.code() && next.bytes().length >= 2 * Long.BYTES) {
             BackupEntry entry = new BackupEntry(fields.readLong(), fields.readLong(), fields.readAllBytes());
             lastIndex = entry.index();
             entries++;
             return entry;
         }
-        if (next.kind() == RecordKind.END && next.bytes().length == Long.BYTES && fields.readLong() == entries) {
+        if (next.code() == RecordKind.END.code() && next.bytes().length == Long.BYTES && fields.readLong() == entries) {
             if (in.read() >= 0) {
                 throw damaged("trailing bytes after the end record");
             }
@@ -155,7 +153,7 @@ public final class BackupReader {
 
     private byte[] content(RecordKind kind) throws IOException {
         Content next = record();
-        if (next.kind() != kind) {
+        if (next.code() != kind.code()) {
             throw damaged("unexpected record");
         }
         return next.bytes();
@@ -166,36 +164,32 @@ public final class BackupReader {
         return isBroken;
     }
 
-    private record Content(RecordKind kind, byte[] bytes) {}
+    private record Content(int code, byte[] bytes) {}
 
     private Content record() throws IOException {
         jars(null);
         isBroken = true; // reset on success
-        try {
-            DataInputStream head = new DataInputStream(new ByteArrayInputStream(read(1 + Integer.BYTES)));
-            RecordKind kind = RecordKind.of(head.readByte());
-            int length = head.readInt();
-            if (kind == null || length < 0 || length > CONTENT_BYTES_MAX) {
-                throw damaged("unknown record type or invalid record length");
-            }
-            byte[] content = read(length);
-            if (in.readInt() != (int) crc.getValue()) {
-                throw damaged("checksum mismatch");
-            }
-            position += 1 + Integer.BYTES + length + Integer.BYTES;
-            isBroken = false;
-            return new Content(kind, content);
-        } catch (EOFException e) {
-            throw damaged("the backup is truncated");
+        byte[] head = read(1 + Integer.BYTES);
+        int length = ByteBuffer.wrap(head).getInt(1);
+        if (length < 0 || length > CONTENT_BYTES_MAX) {
+            throw damaged("invalid record length");
         }
+        byte[] content = read(length);
+        crc.update(head);
+        crc.update(content);
+        if (ByteBuffer.wrap(read(Integer.BYTES)).getInt() != (int) crc.getValue()) {
+            throw damaged("checksum mismatch");
+        }
+        position += head.length + length + Integer.BYTES;
+        isBroken = false;
+        return new Content(head[0], content);
     }
 
     private byte[] read(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {
-            throw new EOFException();
+            throw damaged("the backup is truncated");
         }
-        crc.update(bytes);
         return bytes;
     }
 
@@ -207,51 +201,37 @@ public final class BackupReader {
 
     /** Presents the snapshot's chunks as one stream. */
     private final class SnapshotStream extends InputStream {
-        private long left;
-        private byte[] chunk = new byte[0];
-        private int at;
+        /** The bytes after the current chunk. */
+        private long left = header.snapshotBytes();
 
-        SnapshotStream(long bytes) {
-            left = bytes;
-        }
+        private ByteBuffer chunk = ByteBuffer.allocate(0);
 
         @Override
         public int read() throws IOException {
-            if (!fill()) {
-                return -1;
-            }
-            left--;
-            return chunk[at++] & 0xff;
+            return fill() ? chunk.get() & 0xff : -1;
         }
 
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
-            if (length == 0) {
-                return 0;
-            }
-            if (!fill()) {
+            if (length > 0 && !fill()) {
                 return -1;
             }
-            int count = Math.min(length, chunk.length - at);
-            System.arraycopy(chunk, at, bytes, offset, count);
-            at += count;
-            left -= count;
+            int count = Math.min(length, chunk.remaining());
+            chunk.get(bytes, offset, count);
             return count;
         }
 
         /** Loads the next chunk if needed. Returns false at the end of the snapshot. */
         private boolean fill() throws IOException {
-            if (left <= 0) {
-                return false;
-            }
-            if (at == chunk.length) {
-                chunk = content(RecordKind.SNAPSHOT);
-                at = 0;
-                if (chunk.length == 0 || chunk.length > left) {
+            if (left > 0 && !chunk.hasRemaining()) {
+                byte[] next = content(RecordKind.SNAPSHOT);
+                if (next.length == 0 || next.length > left) {
                     throw damaged("invalid snapshot chunk length");
                 }
+                left -= next.length;
+                chunk = ByteBuffer.wrap(next);
             }
-            return true;
+            return chunk.hasRemaining();
         }
     }
 }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.zip.CRC32C;
  */
 public final class BackupWriter {
 
-    static final long MAGIC = 0x4453464d_424b5550L;
+    static final byte[] MAGIC = "DSFMBKUP".getBytes(StandardCharsets.US_ASCII);
     static final int FORMAT = 1;
     static final int FORMAT_WITH_JARS = 2;
 
@@ -38,7 +39,7 @@ public final class BackupWriter {
     /** Writes the header and the application's jars. */
     public BackupWriter(OutputStream out, BackupHeader header, List<Path> jars) throws IOException {
         this.out = out;
-        write(ByteBuffer.allocate(Long.BYTES).putLong(MAGIC).array());
+        write(MAGIC);
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         DataOutputStream fields = new DataOutputStream(content);
         fields.writeInt(jars.isEmpty() ? FORMAT : FORMAT_WITH_JARS);

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.node.backup.format;
 
-import org.jspecify.annotations.Nullable;
-
 /** The record types of a backup, in file order. The codes are persisted and must not change. */
 enum RecordKind {
     /** A {@link BackupHeader}. */
@@ -23,15 +21,5 @@ enum RecordKind {
 
     int code() {
         return code;
-    }
-
-    /** Returns null for an unknown code. */
-    static @Nullable RecordKind of(int code) {
-        for (RecordKind kind : values()) {
-            if (kind.code == code) {
-                return kind;
-            }
-        }
-        return null;
     }
 }
