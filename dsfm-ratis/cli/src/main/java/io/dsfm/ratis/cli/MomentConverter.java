@@ -23,7 +23,7 @@ import picocli.CommandLine.TypeConversionException;
 final class MomentConverter implements ITypeConverter<RestorePoint> {
 
     private static final Pattern TIME = Pattern.compile(
-            "(?i)(\\d{4})[-/](\\d\\d?)[-/](\\d\\d?)(?:[T_, ]+(\\d\\d?)(:\\d\\d(?::\\d\\d(?:[.,]\\d+)?)?) ?([ap]m\\b)?)? *(\\S*?)(?:\\[.+])?");
+            "(?i)(\\d{4})[-/](\\d\\d?)[-/](\\d\\d?)(?:[T_, ]+(\\d\\d?)(:\\d\\d(?::\\d\\d(?:[.,]\\d+)?)?| ?(?=[ap]m\\b)) ?([ap]m\\b)?)? *(\\S*?)(?:\\[.+])?");
 
     @Override
     public RestorePoint convert(String value) {
@@ -43,7 +43,9 @@ final class MomentConverter implements ITypeConverter<RestorePoint> {
     private static Instant parse(String text) {
         Matcher parts = TIME.matcher(text);
         if (!parts.matches()) {
-            return DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from);
+            // Reorders the output of 'date -u'.
+            String standard = text.replaceFirst("^(\\w+) (\\w+) (\\d+) (\\S+) UTC (\\d+)$", "$1, $3 $2 $5 $4 GMT");
+            return DateTimeFormatter.RFC_1123_DATE_TIME.parse(standard, Instant::from);
         }
         LocalDateTime local = LocalDate.of(
                         Integer.parseInt(parts.group(1)),
@@ -56,8 +58,8 @@ final class MomentConverter implements ITypeConverter<RestorePoint> {
                 hour = (int) ChronoField.CLOCK_HOUR_OF_AMPM.checkValidValue(hour) % 12
                         + (parts.group(6).equalsIgnoreCase("pm") ? 12 : 0);
             }
-            local = local.with(
-                    LocalTime.parse("00" + parts.group(5).replace(',', '.')).withHour(hour));
+            String rest = parts.group(5).isBlank() ? ":00" : parts.group(5).replace(',', '.');
+            local = local.with(LocalTime.parse("00" + rest).withHour(hour));
         }
         String zone = parts.group(7);
         if (zone.isEmpty()) {

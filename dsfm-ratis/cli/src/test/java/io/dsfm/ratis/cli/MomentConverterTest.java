@@ -22,6 +22,8 @@ class MomentConverterTest {
                 "2030-01-31 19:00 CET",
                 "2030-01-31T19:00+01:00[Europe/Berlin]",
                 "2030-02-01 UTC+6",
+                "2030-01-31 6pm UTC",
+                "Thu Jan 31 18:00:00 UTC 2030",
                 "Thu, 31 Jan 2030 18:00:00 GMT"
             })
     void readsATimeAsPeopleTypeIt(String text) {
