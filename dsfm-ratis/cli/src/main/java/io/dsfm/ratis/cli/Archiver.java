@@ -128,7 +128,8 @@ final class Archiver {
         if (isDenied || isOverdue || failure instanceof FileSystemException) {
             throw new CommandException(
                     isDenied ? ExitCode.NOT_PERMITTED : isOverdue ? ExitCode.UNREACHABLE : ExitCode.FAILED,
-                    "cannot archive to " + archive + ": " + FailureReport.describe(failure),
+                    "cannot archive to " + archive + ": "
+                            + (isDenied ? failure.getCause().getMessage() : FailureReport.describe(failure)),
                     failure);
         }
     }

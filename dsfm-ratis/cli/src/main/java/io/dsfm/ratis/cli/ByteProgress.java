@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 /**
  * Prints a byte count every few seconds during a long transfer.
  *
- * <p>Threading: not thread-safe.
+ * <p>Threading: any thread may count bytes.
  */
 final class ByteProgress {
 
@@ -32,7 +32,7 @@ final class ByteProgress {
         this.shownNanos = nanoClock.getAsLong();
     }
 
-    void add(long more) {
+    synchronized void add(long more) {
         bytes += more;
         show(() -> String.format(Locale.ROOT, "%,.0f MB %s", bytes / MEGABYTE, done));
     }

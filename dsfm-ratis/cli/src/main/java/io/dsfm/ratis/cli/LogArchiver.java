@@ -144,7 +144,18 @@ final class LogArchiver {
         servedMillis = nowMillis;
         byte[] content = download(source, feed.request().setLog(true)).readAllBytes();
         List<BackupEntry> entries = new BackupReader(new ByteArrayInputStream(content)).entries();
-        copyJars(feed, source);
+        // Asked after the entries, so that it includes any jar that those entries activate.
+        List<String> present =
+                source.client().backup(feed.request()).join().getOffer().getJarsList();
+        Set<String> needed = new TreeSet<>(recordedJars());
+        for (String name : present) {
+            if (needed.add(name) && !archive.hasJar(name)) {
+                InputStream jar = download(source, feed.request().setJar(name));
+                archive.store().put(Archive.jarKey(name), jar);
+            }
+        }
+        recordJars(needed);
+        boolean isBehind = content.length >= ArchiveSource.CHUNK_BYTES;
         if (!entries.isEmpty()) {
             BackupEntry last = entries.get(entries.size() - 1);
             long timestampNanos = InputBatchCodec.decode(last.term(), last.index(), last.inputs())
@@ -153,8 +164,15 @@ final class LogArchiver {
             archive.store().put(chunk.key(), compress(content));
             head = head.after(chunk);
             bytes.addAndGet(content.length);
+            // Until the archive has caught up, its log may need a jar that every node has deleted.
+            if (!isBehind && !present.isEmpty()) {
+                Set<String> kept = new TreeSet<>(present);
+                sources.forEach(node -> kept.addAll(node.offer().getJarsList()));
+                kept.retainAll(needed);
+                recordJars(kept);
+            }
         }
-        return content.length >= ArchiveSource.CHUNK_BYTES;
+        return isBehind;
     }
 
     private boolean trySkipTo(long index, long nowMillis) {
@@ -172,28 +190,16 @@ final class LogArchiver {
         return true;
     }
 
-    /** Asks for the names after the entries, so that they include any jar that those entries activate. */
-    private void copyJars(ArchiveFeed feed, Source source) throws IOException {
-        Set<String> names = new TreeSet<>(
-                source.client().backup(feed.request()).join().getOffer().getJarsList());
-        Set<String> recorded = jars == null ? archive.jars(head.index(), head.index()) : jars;
-        if (!recorded.containsAll(names)) {
-            for (String name : names) {
-                if (!archive.hasJar(name)) {
-                    archive.store()
-                            .put(
-                                    Archive.jarKey(name),
-                                    download(source, feed.request().setJar(name)));
-                }
-            }
-            // Nodes differ during a rolling upgrade. Keeping all their jars avoids a new list at each change of source.
-            feed.sources()
-                    .forEach(node -> node.offer().getJarsList().stream()
-                            .filter(recorded::contains)
-                            .forEach(names::add));
+    private Set<String> recordedJars() throws IOException {
+        return jars == null ? archive.jars(head.index(), head.index()) : jars;
+    }
+
+    private void recordJars(Set<String> names) throws IOException {
+        if (!names.equals(recordedJars())) {
+            jars = null; // a write that fails may still take effect
             archive.writeBuilds(head.index(), names);
         }
-        jars = recorded.containsAll(names) ? recorded : names;
+        jars = names;
     }
 
     private static InputStream download(Source source, BackupRequest.Builder request) throws IOException {

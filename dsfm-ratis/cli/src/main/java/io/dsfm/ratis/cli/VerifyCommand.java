@@ -56,7 +56,8 @@ final class VerifyCommand extends DsfmCommand {
         try {
             if (Archive.isArchive(path)) {
                 ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
-                return new ArchiveCheck(Archive.open(path), progress::add).run(isReplayed ? Variants.all() : null);
+                Archive archive = new Archive(Archive.open(path).store(), progress::of);
+                return new ArchiveCheck(archive, isReplayed ? Variants.all() : null).run();
             } else if (isReplayed) {
                 throw usageError("--replay: found '" + path
                         + "'; accepted: an archive. For a data directory, use 'dsfm replay'");

@@ -61,6 +61,7 @@ final class NodePorts {
                 parts.log.reader(),
                 parts.execution.feed()::skips,
                 () -> status.glance().join(),
+                parts.execution::executedOfLog,
                 parts.archives);
         BackupSender sender =
                 new BackupSender(source, () -> backupOrigin(parts), () -> durableCommitIndex(parts), BACKUP_TIMEOUT);

@@ -8,113 +8,128 @@ import io.dsfm.ratis.node.backup.archive.ArchiveRange;
 import io.dsfm.ratis.node.backup.archive.ArchivedSnapshot;
 import io.dsfm.ratis.node.backup.archive.LogChunk;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
+import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies every object of an archive, and optionally proves that its log leads from each snapshot to the next.
  *
- * <p>Threading: one thread; single use.
+ * <p>Threading: one thread, with a pool that reads chunks; single use.
  */
 public final class ArchiveCheck {
 
-    private final Archive archive;
-    private final LongConsumer onBytes;
-    private final List<String> parts = new ArrayList<>();
-    private final List<Finding> damage = new ArrayList<>();
+    private static final String REMEDY =
+            "replace the object from a copy, or run 'dsfm archive --snapshot' to start a new restorable range";
 
-    public ArchiveCheck(Archive archive, LongConsumer onBytes) {
+    private final Archive archive;
+    private final long identity;
+    private final @Nullable List<StateMachineProvider> builds;
+    private final Set<String> parts = new LinkedHashSet<>();
+    private final List<Finding> damage = Collections.synchronizedList(new ArrayList<>());
+
+    /** {@code builds} replay the versions whose jars the archive lacks; null for no replay at all. */
+    public ArchiveCheck(Archive archive, @Nullable List<StateMachineProvider> builds) throws IOException {
         this.archive = archive;
-        this.onBytes = onBytes;
+        this.builds = builds;
+        identity = archive.identity();
     }
 
-    /** Runs the check. With {@code builds}, it also replays, on those or else on the archive's jars. */
-    public Findings run(@Nullable List<StateMachineProvider> builds) throws IOException, RestoreException {
-        long identity = archive.identity();
+    public Findings run() throws IOException, RestoreException {
         ArchiveHead head = archive.completed(archive.head());
         List<ArchivedSnapshot> snapshots = archive.snapshots();
+        parts.add("snapshots: " + snapshots.size());
         if (snapshots.isEmpty()) {
             damage.add(new Finding("there is no snapshot, so nothing can be restored", "see the archiver's log"));
         }
-        for (String jar :
-                archive.jars(snapshots.isEmpty() ? 0 : snapshots.get(0).index(), Long.MAX_VALUE)) {
-            parts.add("jar: " + jar);
-            check(head.index(), () -> archive.verifyJar(jar));
-        }
-        for (ArchivedSnapshot snapshot : snapshots) {
-            check(snapshot.index(), () -> snapshot.verify(archive.store(), identity));
-        }
-        parts.add("snapshots: " + snapshots.size());
-        for (int i = 0, first = 0; i < snapshots.size(); i++) {
+        ArchivedSnapshot first = null; // of the restorable range that is still open
+        for (int i = 0; i < snapshots.size(); i++) {
+            ArchivedSnapshot snapshot = snapshots.get(i);
             ArchivedSnapshot next = i + 1 < snapshots.size() ? snapshots.get(i + 1) : null;
-            ArchiveRange range = checkLog(snapshots.get(i), next == null ? head.index() : next.index(), identity);
-            boolean isComplete = range.throughIndex() >= (next == null ? head.index() : next.index());
-            if (!isComplete || next == null) {
-                Instant end =
-                        Instant.ofEpochMilli(Math.max(range.throughMillis(), isComplete ? head.throughMillis() : 0));
-                parts.add("restorable: from " + snapshots.get(first) + " to " + end);
-                first = i + 1;
-                if (!isComplete && range.throughIndex() < head.index()) { // a snapshot may be ahead of the log
-
-                    damage.add(new Finding(
-                            "the log has a gap from " + end + " to " + (next == null ? "its end" : next),
-                            "only the listed ranges can be restored; the archiver's log says whether it fell behind"));
-                }
+            int known = damage.size();
+            if (check(() -> snapshot.verify(archive, identity)) && first == null) {
+                first = snapshot;
             }
-            if (builds != null && range.throughIndex() > 0) {
-                check(range.snapshot().index(), () -> prove(range, isComplete ? next : null, builds));
+            Instant end = checkBetween(snapshot, next, head);
+            if (damage.size() > known && !archive.snapshots().contains(snapshot)) {
+                damage.subList(known, damage.size()).clear(); // this part has expired meanwhile
+                first = null;
+            } else if (end != null && first != null) {
+                parts.add("restorable: from " + first + " to " + end);
+                first = null;
             }
         }
         return new Findings(
                 "an archive of the group with id " + archive.groupId(),
-                parts,
+                List.copyOf(parts),
                 damage.stream().distinct().toList());
     }
 
-    /** Returns the intact log after a snapshot. */
-    private ArchiveRange checkLog(ArchivedSnapshot snapshot, long endIndex, long identity)
+    /** Returns the time at which the intact log after a snapshot ends, or null if it reaches the next snapshot. */
+    private @Nullable Instant checkBetween(ArchivedSnapshot snapshot, @Nullable ArchivedSnapshot next, ArchiveHead head)
             throws IOException, RestoreException {
+        long endIndex = next == null ? Math.max(snapshot.index(), head.index()) : next.index();
+        for (String jar : archive.jars(snapshot.index(), endIndex)) {
+            if (parts.add("jar: " + jar)) {
+                check(() -> archive.verifyJar(jar));
+            }
+        }
+        ArchiveRange range = intactLog(snapshot, endIndex);
+        ArchivedSnapshot reached = range.throughIndex() == endIndex ? next : null;
+        if (builds != null && range.throughIndex() > 0) {
+            check(() -> prove(range, reached));
+        }
+        if (reached != null) {
+            return null;
+        } else if (range.throughIndex() >= head.index()) { // the next snapshot may be ahead of the log
+            return Instant.ofEpochMilli(Math.max(range.throughMillis(), head.throughMillis()));
+        }
+        Instant end = Instant.ofEpochMilli(range.throughMillis());
+        damage.add(new Finding(
+                "the log has a gap from " + end + " to " + (next == null ? "its end" : next),
+                "only the listed ranges can be restored; the archiver's log says whether it fell behind"));
+        return end;
+    }
+
+    private ArchiveRange intactLog(ArchivedSnapshot snapshot, long endIndex) throws IOException {
+        List<LogChunk> chunks = archive.chunks(snapshot.index(), each -> each.index() >= endIndex);
         List<LogChunk> intact = new ArrayList<>();
         long index = snapshot.index();
         long timestampNanos = snapshot.timestampNanos();
-        for (LogChunk chunk : archive.chunks(index, each -> each.index() >= endIndex)) {
-            boolean isIntact = check(
-                    chunk.index() - 1,
-                    () -> chunk.read(archive.store(), identity)
-                            .forEach(entry -> onBytes.accept(entry.inputs().length)));
-            if (isIntact && chunk.afterIndex() <= index) {
-                intact.add(chunk);
-                index = chunk.index();
-                timestampNanos = chunk.timestampNanos();
+        var threads = Executors.newFixedThreadPool(ArchiveRange.READ_AHEAD, Daemons.shared("dsfm-archive"));
+        try {
+            List<Future<Boolean>> checks = chunks.stream()
+                    .map(chunk -> threads.submit(() -> check(() -> chunk.read(archive, identity))))
+                    .toList();
+            for (int i = 0; i < chunks.size(); i++) {
+                if (ArchiveRange.await(checks.get(i)) && chunks.get(i).afterIndex() <= index) {
+                    intact.add(chunks.get(i));
+                    index = chunks.get(i).index();
+                    timestampNanos = chunks.get(i).timestampNanos();
+                }
             }
+        } finally {
+            threads.shutdownNow();
         }
-        if (index < endIndex && isExpired(snapshot.index())) {
-            throw new IOException("the archiver removed expired history during the check; run it again");
-        }
-        return new ArchiveRange(
-                archive,
-                snapshot,
-                intact,
-                Math.max(snapshot.index(), Math.min(index, endIndex)),
-                TimeUnit.NANOSECONDS.toMillis(timestampNanos));
+        return new ArchiveRange(archive, snapshot, intact, Math.min(index, endIndex), timestampNanos / 1_000_000);
     }
 
-    private void prove(ArchiveRange range, @Nullable ArchivedSnapshot next, List<StateMachineProvider> builds)
-            throws IOException, RestoreException {
-        Restore.Restored replayed = replay(range, builds);
-        if (next != null
-                && replayed.digest()
-                        != replay(new ArchiveRange(archive, next, List.of(), next.index(), 0), builds)
-                                .digest()) {
+    private void prove(ArchiveRange range, @Nullable ArchivedSnapshot next) throws IOException, RestoreException {
+        Restore.Restored replayed = replay(range);
+        var recorded = next == null ? replayed : replay(new ArchiveRange(archive, next, List.of(), next.index(), 0));
+        if (replayed.digest() != recorded.digest()) {
             throw new RestoreException(
                     RestoreException.Kind.DIFFERENCE,
                     "the replay from " + range.snapshot() + " does not reach the state of the snapshot at " + next);
@@ -124,8 +139,7 @@ public final class ArchiveCheck {
                 + (next == null ? ", in agreement with the log's checkpoints" : ", as in the next snapshot"));
     }
 
-    private Restore.Restored replay(ArchiveRange range, List<StateMachineProvider> builds)
-            throws IOException, RestoreException {
+    private Restore.Restored replay(ArchiveRange range) throws IOException, RestoreException {
         try (InputStream backup = range.open()) {
             return Restore.dryRun(backup, builds);
         }
@@ -135,23 +149,13 @@ public final class ArchiveCheck {
         void run() throws IOException, RestoreException;
     }
 
-    private boolean check(long index, Check check) throws IOException, RestoreException {
+    private boolean check(Check check) throws IOException, RestoreException {
         try {
             check.run();
             return true;
         } catch (DamagedBackupException | NoSuchFileException e) {
-            if (!isExpired(index)) {
-                damage.add(
-                        new Finding(
-                                (e instanceof NoSuchFileException ? "missing: " : "") + e.getMessage(),
-                                "replace the object from a copy, or run 'dsfm archive --snapshot' to start a new restorable range"));
-            }
+            damage.add(new Finding((e instanceof NoSuchFileException ? "missing: " : "") + e.getMessage(), REMEDY));
             return false;
         }
-    }
-
-    /** Whether retention has since deleted the snapshots at or before an entry. */
-    private boolean isExpired(long index) throws IOException {
-        return index > 0 && archive.snapshots().stream().allMatch(snapshot -> snapshot.index() > index);
     }
 }

@@ -9,10 +9,13 @@ import io.dsfm.ratis.node.backup.Restore.Restored;
 import io.dsfm.ratis.node.backup.format.BackupEntry;
 import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.proto.BackupPiece;
+import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.verify.BackupCheck;
 import io.dsfm.ratis.verify.Findings;
 import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,5 +186,48 @@ final class BackupTest extends BackedUpGroup {
 
     private static Findings check(byte[] backup) throws Exception {
         return BackupCheck.of(Path.of("test.backup"), new ByteArrayInputStream(backup));
+    }
+
+    @Test
+    void anArchiveNeverGetsAnExecutedEntryThatIsLaterTruncated() throws Exception {
+        group.start();
+        submit(20, 20);
+        group.awaitCaughtUp();
+        String source = group.awaitLeader();
+        try (RawConnection cutOff =
+                new RawConnection(group.config(source).self().clientAddress())) {
+            long session = cutOff.open(900).getSessionId();
+            group.isolate(source);
+            cutOff.sendRequest(900, session, 1, "of a minority");
+            TestGroup.eventually("the source has executed the input", () -> sequence(source) > 20);
+            TestGroup.eventually(
+                    "its entry is applied",
+                    () -> group.status(source).getAppliedIndex()
+                            > group.status(source).getCommitIndex());
+            List<String> isolated = archivedLog(source);
+            group.awaitLeaderOtherThan(source);
+            group.heal();
+            submit(20, 20);
+            group.awaitCaughtUp();
+
+            assertThat(isolated).isNotEmpty().noneMatch(entry -> entry.contains("of a minority"));
+            assertThat(archivedLog(source))
+                    .startsWith(isolated.toArray(String[]::new))
+                    .noneMatch(entry -> entry.contains("of a minority"));
+        }
+    }
+
+    private List<String> archivedLog(String node) throws Exception {
+        try (NodeClient client = connect(node)) {
+            var request = BackupRequest.newBuilder()
+                    .setArchive(ArchivePosition.getDefaultInstance())
+                    .setLog(true);
+            byte[] chunk = receive(client, client.backup(request).get());
+            return new BackupReader(new ByteArrayInputStream(chunk))
+                    .entries().stream()
+                            .map(entry -> entry.term() + " " + entry.index() + " "
+                                    + new String(entry.inputs(), StandardCharsets.ISO_8859_1))
+                            .toList();
+        }
     }
 }

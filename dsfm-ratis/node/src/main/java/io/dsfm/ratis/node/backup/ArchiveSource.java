@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -28,15 +29,19 @@ import java.util.function.Supplier;
  * <p>Threading: any thread that may block.
  */
 public record ArchiveSource(
-        RaftDirectory group, LogReader log, Supplier<Skips> skips, Supplier<Status> status, ArchiveHolds holds) {
+        RaftDirectory group,
+        LogReader log,
+        Supplier<Skips> skips,
+        Supplier<Status> status,
+        LongSupplier executedIndex,
+        ArchiveHolds holds) {
 
     /** A chunk ends with the entry that reaches this size. */
     public static final int CHUNK_BYTES = 4 << 20;
 
     ArchiveOffer offer(ArchivePosition position) {
-        long nowMillis =
-                System.currentTimeMillis(); // first, so that the status covers all that was acknowledged by then
-        Status now = status.get();
+        long nowMillis = System.currentTimeMillis(); // first, so that the status covers all before it
+        Status now = currentStatus();
         boolean isForeign = isForeign(position, now);
         if (!isForeign) {
             holds.onPosition(position);
@@ -48,6 +53,14 @@ public record ArchiveSource(
                 .setPurgedIndex(Math.max(0, log.startIndex() < 0 ? now.getSnapshotIndex() : log.startIndex() - 1))
                 .addAllJars(jars())
                 .build();
+    }
+
+    /** Corrects the applied index, which may count a truncated entry, or the one in which an instance threw. */
+    private Status currentStatus() {
+        Status now = status.get();
+        long finishedIndex = Math.min(now.getReleasedIndex(), now.getAppliedIndex() - 1); // even if none is trusted
+        long index = Math.max(finishedIndex, executedIndex.getAsLong());
+        return now.toBuilder().setAppliedIndex(index).build();
     }
 
     /** The id is not enough, because two identical restores share it. Their terms differ (log matching, Raft §5.3). */
@@ -68,7 +81,7 @@ public record ArchiveSource(
 
     void write(BackupRequest request, BackupHeader.Origin origin, OutputStream out)
             throws IOException, DamagedDataException {
-        Status now = status.get();
+        Status now = currentStatus();
         if (isForeign(request.getArchive(), now)) {
             throw new IOException("this node has another history than the archive");
         }

@@ -8,6 +8,7 @@ import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.node.backup.RestorePoint;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
 import io.dsfm.ratis.node.upgrade.version.StoredJar;
+import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +39,10 @@ import org.jspecify.annotations.Nullable;
  * written after its jars and its predecessor. A snapshot is deleted before the log that follows it.
  *
  * <p>Threading: any thread.
+ *
+ * @param meter wraps each object that is read, to show progress
  */
-public record Archive(ObjectStore store) {
+public record Archive(ObjectStore store, UnaryOperator<InputStream> meter) {
 
     static final String GROUP = "group/";
     private static final String JARS = "jars/";
@@ -48,6 +52,10 @@ public record Archive(ObjectStore store) {
     private static final String HEAD = "head";
     private static final String FORMAT = "DSFM archive, format 1\n";
     private static final Pattern S3 = Pattern.compile("s3://([\\w.-]+)(?:/+(.*?))?/*");
+
+    public Archive(ObjectStore store) {
+        this(store, in -> in);
+    }
 
     /** Whether a location is meant as an archive, rather than a backup or a data directory. */
     public static boolean isArchive(String location) {
@@ -107,6 +115,12 @@ public record Archive(ObjectStore store) {
 
     /** Binds a new archive to a group. Of two groups that try at once, at least one sees the other and withdraws. */
     public void claim(String groupId) throws IOException {
+        if (!(keys(JARS).isEmpty()
+                        && snapshots().isEmpty()
+                        && chunks(0, first -> true).isEmpty())
+                && groupId().isEmpty()) {
+            throw new FileSystemException("it has the data of an unknown group; use an empty location");
+        }
         put(GROUP + groupId, FORMAT);
         try {
             groupId();
@@ -147,11 +161,8 @@ public record Archive(ObjectStore store) {
 
     /** Lists the chunks that end after an entry, through the first one that {@code isLast} accepts. */
     public List<LogChunk> chunks(long afterIndex, Predicate<LogChunk> isLast) throws IOException {
-        return keys(
-                        LogChunk.FOLDER,
-                        LogChunk.prefix(afterIndex + 1),
-                        key -> LogChunk.parse(key).anyMatch(isLast))
-                .stream()
+        Predicate<String> isLastKey = key -> LogChunk.parse(key).anyMatch(isLast);
+        return keys(LogChunk.FOLDER, LogChunk.prefix(afterIndex + 1), isLastKey).stream()
                 .flatMap(LogChunk::parse)
                 .toList();
     }
@@ -211,7 +222,7 @@ public record Archive(ObjectStore store) {
 
     /** Deletes everything that a restore from this snapshot or a later one does not need, provided that it is intact. */
     public void deleteBefore(ArchivedSnapshot oldest) throws IOException {
-        oldest.verify(store, identity());
+        oldest.verify(this, identity());
         List<String> expired = new ArrayList<>();
         snapshots().stream().filter(old -> old.index() < oldest.index()).forEach(old -> expired.add(old.key()));
         Set<String> jars = jars(0, oldest.index());
@@ -254,6 +265,10 @@ public record Archive(ObjectStore store) {
             }
         }
         return keys;
+    }
+
+    InputStream read(String key) throws IOException {
+        return new BufferedInputStream(meter.apply(store.get(key)));
     }
 
     private String text(String key) throws IOException {

@@ -29,6 +29,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,60 +44,61 @@ public record ArchiveRange(
         Archive archive, ArchivedSnapshot snapshot, List<LogChunk> chunks, long throughIndex, long throughMillis) {
 
     /** Chunks are small, so a remote store's latency would otherwise dominate. */
-    private static final int READ_AHEAD = 12;
+    public static final int READ_AHEAD = 12;
 
     static ArchiveRange of(Archive archive, @Nullable RestorePoint start, RestorePoint until) throws IOException {
         ArchiveHead head = archive.head(); // first, so that the listings include all that it promises
         List<ArchivedSnapshot> snapshots = archive.snapshots();
-        RestorePoint latest = start == null ? until : start;
-        List<ArchivedSnapshot> early =
-                snapshots.stream().filter(each -> each.isAtOrBefore(latest)).toList();
-        if (early.isEmpty()) {
-            throw new IOException(
-                    snapshots.isEmpty()
-                            ? "the archive has no snapshot yet; see the archiver's log"
-                            : "the archive starts after the requested moment, at " + snapshots.get(0));
-        }
-        long endIndex = snapshots.stream()
+        List<ArchivedSnapshot> starts = starts(snapshots, start, until);
+        long beyondIndex = snapshots.stream()
                 .filter(each -> !each.isAtOrBefore(until))
                 .mapToLong(ArchivedSnapshot::index)
-                .min()
-                .orElse(Long.MAX_VALUE);
-        ArchivedSnapshot nearest = early.get(early.size() - 1);
-        List<LogChunk> chunks = archive.chunks(
-                (start == null ? early.get(0) : nearest).index(),
-                chunk -> chunk.index() >= endIndex || chunk.timestampNanos() > until.timestampNanos());
-        // The newest snapshot may be a moment ahead of the log.
-        long completeIndex = start == null && !chunks.isEmpty()
-                ? Math.min(nearest.index(), chunks.get(chunks.size() - 1).index())
-                : nearest.index();
-        for (int i = chunks.size() - 1; start == null && i >= 0 && chunks.get(i).index() >= completeIndex; i--) {
-            completeIndex = Math.min(completeIndex, chunks.get(i).afterIndex());
-        }
-        long firstIndex = completeIndex;
-        ArchivedSnapshot first = early.stream()
-                .filter(each -> each.index() >= firstIndex)
-                .findFirst()
-                .orElseThrow();
-        long throughIndex = Math.max(head.index(), first.index());
-        head = head.through(TimeUnit.NANOSECONDS.toMillis(first.timestampNanos()));
-        if (!chunks.isEmpty()) {
-            LogChunk end = chunks.get(chunks.size() - 1);
-            head = head.after(end);
-            boolean isCut = end.index() >= endIndex || end.timestampNanos() > until.timestampNanos();
-            throughIndex = isCut ? end.index() : Math.max(throughIndex, end.index());
-        }
+                .reduce(Long.MAX_VALUE, Math::min);
+        Predicate<LogChunk> isBeyond =
+                chunk -> chunk.index() >= beyondIndex || chunk.timestampNanos() > until.timestampNanos();
+        List<LogChunk> chunks = archive.chunks(starts.get(0).index(), isBeyond);
+        ArchivedSnapshot first = oldestAfterGaps(starts, chunks, head);
+
+        ArchiveHead end = (chunks.isEmpty() ? head : head.after(chunks.get(chunks.size() - 1)))
+                .through(TimeUnit.NANOSECONDS.toMillis(first.timestampNanos()));
         if (until.timestampNanos() != Long.MAX_VALUE
-                && TimeUnit.NANOSECONDS.toMillis(until.timestampNanos()) > head.throughMillis()) {
+                && TimeUnit.NANOSECONDS.toMillis(until.timestampNanos()) > end.throughMillis()) {
             throw new IOException(
-                    "the archive ends before the requested time, at " + Instant.ofEpochMilli(head.throughMillis()));
+                    "the archive ends before the requested time, at " + Instant.ofEpochMilli(end.throughMillis()));
         }
-        return new ArchiveRange(
-                archive,
-                first,
-                chunks.stream().filter(chunk -> chunk.index() > first.index()).toList(),
-                throughIndex,
-                head.throughMillis());
+        // The head reveals chunks that are missing at the end.
+        long lastIndex = chunks.stream().anyMatch(isBeyond) ? end.index() : Math.max(end.index(), head.index());
+        List<LogChunk> needed =
+                chunks.stream().filter(chunk -> chunk.index() > first.index()).toList();
+        return new ArchiveRange(archive, first, needed, Math.max(lastIndex, first.index()), end.throughMillis());
+    }
+
+    /** Returns the snapshots at which the range may start; at least one. */
+    private static List<ArchivedSnapshot> starts(
+            List<ArchivedSnapshot> all, @Nullable RestorePoint start, RestorePoint until) throws IOException {
+        RestorePoint latest = start == null ? until : start;
+        int count = (int) all.stream().filter(each -> each.isAtOrBefore(latest)).count();
+        if (all.isEmpty()) {
+            throw new IOException("the archive has no snapshot yet; see the archiver's log");
+        } else if (count == 0) {
+            throw new IOException("the archive starts after the requested moment, at " + all.get(0));
+        }
+        return all.subList(start == null ? 0 : count - 1, count);
+    }
+
+    /** Returns the oldest snapshot that no gap separates from the newest, which may be a moment ahead of the log. */
+    private static ArchivedSnapshot oldestAfterGaps(
+            List<ArchivedSnapshot> starts, List<LogChunk> chunks, ArchiveHead head) {
+        long newestIndex = starts.get(starts.size() - 1).index();
+        LongStream gapEnds = IntStream.range(0, chunks.size())
+                .filter(i ->
+                        i == 0 || chunks.get(i).afterIndex() > chunks.get(i - 1).index())
+                .mapToLong(i -> chunks.get(i).afterIndex());
+        long gapEnd = LongStream.concat(gapEnds, LongStream.of(head.startIndex()))
+                .filter(index -> index <= newestIndex)
+                .reduce(0, Math::max);
+        return starts.get(
+                (int) starts.stream().filter(each -> each.index() < gapEnd).count());
     }
 
     /** Opens the backup. A failure surfaces only after everything before it has been read. */
@@ -136,7 +140,7 @@ public record ArchiveRange(
             jars.add(archive.fetchJar(name, temporary));
         }
         BackupWriter writer;
-        try (InputStream in = new BufferedInputStream(archive.store().get(snapshot.key()))) {
+        try (InputStream in = archive.read(snapshot.key())) {
             BackupReader base = new BackupReader(in);
             long bytes = base.header().snapshotBytes();
             if (base.header().origin().identity() != identity) {
@@ -155,7 +159,7 @@ public record ArchiveRange(
         long timestampNanos = snapshot.timestampNanos();
         for (int i = 0; i < chunks.size() && chunks.get(i).afterIndex() <= index; i++) {
             for (LogChunk next : chunks.subList(i + ahead.size(), Math.min(i + READ_AHEAD, chunks.size()))) {
-                ahead.add(threads.submit(() -> next.read(archive.store(), identity)));
+                ahead.add(threads.submit(() -> next.read(archive, identity)));
             }
             for (BackupEntry entry : await(ahead.remove())) {
                 if (entry.index() > index && entry.index() <= throughIndex) {
@@ -172,7 +176,7 @@ public record ArchiveRange(
         writer.end();
     }
 
-    private static <T> T await(Future<T> result) throws IOException {
+    public static <T> T await(Future<T> result) throws IOException {
         try {
             return result.get();
         } catch (InterruptedException e) {

@@ -2,11 +2,9 @@ package io.dsfm.ratis.node.backup.archive;
 
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.node.backup.RestorePoint;
-import io.dsfm.ratis.node.backup.format.BackupHeader;
+import io.dsfm.ratis.node.backup.StoredBackup;
 import io.dsfm.ratis.node.backup.format.BackupReader;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
-import io.dsfm.ratis.node.snapshot.SnapshotFile;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -36,16 +34,11 @@ public record ArchivedSnapshot(long index, long sequence, long timestampNanos) {
 
     /** Reads the start of a backup's snapshot. */
     public static ArchivedSnapshot of(BackupReader backup) throws IOException {
-        ArchivedSnapshot[] found = {new ArchivedSnapshot(0, 0, 0)};
-        BackupHeader.Origin origin = backup.header().origin();
-        var identity = new SnapshotFile.Identity(origin.group(), origin.application(), origin.specificationVersion());
-        if (backup.header().hasSnapshot()) {
-            SnapshotFile.readVerified(backup.snapshot(), backup.header().snapshotBytes(), identity, (version, in) -> {
-                SnapshotHeader header = SnapshotHeader.readFrom(in);
-                found[0] = new ArchivedSnapshot(header.index(), header.sequence(), header.timestampNanos());
-            });
+        if (!backup.header().hasSnapshot()) {
+            return new ArchivedSnapshot(0, 0, 0);
         }
-        return found[0];
+        SnapshotHeader header = StoredBackup.snapshotHeader(backup);
+        return new ArchivedSnapshot(header.index(), header.sequence(), header.timestampNanos());
     }
 
     public String key() {
@@ -53,8 +46,8 @@ public record ArchivedSnapshot(long index, long sequence, long timestampNanos) {
     }
 
     /** Reads the whole object. */
-    public void verify(ObjectStore store, long identity) throws IOException {
-        try (InputStream in = new BufferedInputStream(store.get(key()))) {
+    public void verify(Archive archive, long identity) throws IOException {
+        try (InputStream in = archive.read(key())) {
             BackupReader backup = new BackupReader(in);
             if (backup.header().origin().identity() != identity || !equals(of(backup))) {
                 throw new DamagedBackupException("it has the content of another object or group");

@@ -24,7 +24,7 @@ record DirectoryStore(Path root) implements ObjectStore {
     @Override
     public List<String> list(String folder, String after) throws IOException {
         List<String> keys = new ArrayList<>();
-        for (Path path : children(folder)) {
+        for (Path path : children(folder, "*")) {
             String key = folder + path.getFileName();
             if (keys.size() < PAGE_KEYS && (key.compareTo(after) > 0 || after.startsWith(key + "/"))) {
                 keys.addAll(Files.isDirectory(path) ? list(key + "/", after) : List.of(key));
@@ -33,9 +33,9 @@ record DirectoryStore(Path root) implements ObjectStore {
         return keys;
     }
 
-    private List<Path> children(String folder) throws IOException {
+    private List<Path> children(String folder, String glob) throws IOException {
         try {
-            return FileTree.list(root.resolve(folder), "*").stream().sorted().toList();
+            return FileTree.list(root.resolve(folder), glob).stream().sorted().toList();
         } catch (NoSuchFileException e) {
             return List.of();
         }
@@ -52,13 +52,13 @@ record DirectoryStore(Path root) implements ObjectStore {
         if (!key.startsWith(Archive.GROUP) && !Files.isDirectory(root.resolve(Archive.GROUP))) {
             throw new IOException("the directory is missing or not mounted: " + root);
         }
-        for (Path old : children("partial")) {
+        for (Path old : children("partial", "dsfm-*.part")) {
             if (System.currentTimeMillis() - old.toFile().lastModified() > ABANDONED_MILLIS) {
                 Files.deleteIfExists(old);
             }
         }
         Path file = root.resolve(key);
-        Path partial = Files.createTempFile(Directories.create(root.resolve("partial")), "", ".part");
+        Path partial = Files.createTempFile(Directories.create(root.resolve("partial")), "dsfm-", ".part");
         try (OutputStream out = Files.newOutputStream(partial)) {
             content.transferTo(out);
             DurableFile.force(partial);

@@ -48,8 +48,8 @@ public record LogChunk(long index, long afterIndex, long term, long timestampNan
     }
 
     /** Returns the entries, after verifying the whole object. */
-    public List<BackupEntry> read(ObjectStore store, long identity) throws IOException {
-        try (InputStream in = store.get(key())) {
+    public List<BackupEntry> read(Archive archive, long identity) throws IOException {
+        try (InputStream in = archive.read(key())) {
             BackupReader reader = new BackupReader(new BufferedInputStream(new GZIPInputStream(in)));
             List<BackupEntry> entries = reader.entries();
             if (reader.header().origin().identity() != identity
