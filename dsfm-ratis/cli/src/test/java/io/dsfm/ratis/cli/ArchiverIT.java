@@ -8,8 +8,11 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.node.backup.RestorePoint;
 import io.dsfm.ratis.node.backup.archive.Archive;
+import io.dsfm.ratis.node.backup.archive.ArchivedSnapshot;
 import io.dsfm.ratis.node.backup.archive.LogChunk;
+import io.dsfm.ratis.node.backup.format.BackupReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -143,6 +146,8 @@ final class ArchiverIT {
         assertThat(CommandRun.of("verify", folder.toString()).err()).contains("has a gap", "to sequence 600");
         assertThat(restore(0, "--until", "200")).contains("sequence=200,");
         assertThat(restore(3, "--until", "300")).contains("has a gap", "--until 200");
+        assertThat(oldestStart(200)).isZero();
+        assertThat(oldestStart(800)).isEqualTo(600);
         assertThat(restore(0)).contains("sequence=800,");
     }
 
@@ -153,6 +158,7 @@ final class ArchiverIT {
         submit();
         once("--snapshot", "--retain", "1h");
         assertThat(restore(0, "--until", "1")).contains("sequence=1,");
+        assertThat(oldestStart(400)).isZero();
 
         Result last = submit();
         archiver("--retain", "1s");
@@ -189,6 +195,13 @@ final class ArchiverIT {
         long archived = Archive.open(folder.toString()).head().index();
         await(() -> submit().index() > archived);
         requireRefusal(); // another term
+    }
+
+    /** Returns the sequence at which the whole history up to an input starts. */
+    private long oldestStart(long untilSequence) throws IOException {
+        try (InputStream backup = archive.backup(null, new RestorePoint(untilSequence, Long.MAX_VALUE))) {
+            return ArchivedSnapshot.of(new BackupReader(backup)).sequence();
+        }
     }
 
     private void requireRefusal() throws IOException {
