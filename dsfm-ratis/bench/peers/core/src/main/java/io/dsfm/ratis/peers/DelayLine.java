@@ -103,7 +103,7 @@ public final class DelayLine implements AutoCloseable {
     }
 
     private static ProcessBuilder probeProcess(String... arguments) {
-        return ServerMainOperator.java(List.of(), RoundTripProbe.class, List.of(arguments));
+        return new ProcessBuilder(ServerMain.java(List.of(), RoundTripProbe.class, List.of(arguments)));
     }
 
     /** Returns the traffic since the previous call. */

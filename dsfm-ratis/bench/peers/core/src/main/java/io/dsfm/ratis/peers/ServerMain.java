@@ -3,7 +3,10 @@ package io.dsfm.ratis.peers;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * The main class of a server process.
@@ -20,6 +23,21 @@ public final class ServerMain {
     static final String SNAPSHOT = "BENCH snapshot ";
 
     private ServerMain() {}
+
+    static List<String> commandFor(Node node) {
+        List<String> arguments = node.cluster().toArguments();
+        arguments.add(0, Integer.toString(node.index()));
+        return java(node.jvmOptions(), ServerMain.class, arguments);
+    }
+
+    /** A JVM with the class path of this process, but none of its options. */
+    static List<String> java(List<String> options, Class<?> program, List<String> arguments) {
+        List<String> command = new ArrayList<>(options);
+        command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), program.getName()));
+        command.addAll(arguments);
+        return command;
+    }
 
     public static void main(String[] args) throws Exception {
         Cluster cluster = Cluster.fromArguments(Arrays.copyOfRange(args, 1, args.length));

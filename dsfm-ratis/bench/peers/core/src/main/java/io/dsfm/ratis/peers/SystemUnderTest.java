@@ -10,6 +10,7 @@ import java.util.ServiceLoader;
  */
 public interface SystemUnderTest {
 
+    /** Finds a system on the class path. */
     static SystemUnderTest named(String name) {
         return ServiceLoader.load(SystemUnderTest.class).stream()
                 .map(ServiceLoader.Provider::get)
@@ -37,9 +38,14 @@ public interface SystemUnderTest {
 
     /** Operates the servers. Override this for a system that has its own server program. */
     default Operator operator(Cluster cluster) {
-        return new ServerMainOperator();
+        return new ServerMainOperator(this);
     }
 
     /** Connects a client. May block until the cluster has a leader. */
     ClusterClient connect(Cluster cluster) throws Exception;
+
+    /** The command line of a server. A different main class must follow the protocol of {@link ServerMain}. */
+    default List<String> serverCommand(Node node) {
+        return ServerMain.commandFor(node);
+    }
 }
