@@ -70,7 +70,6 @@ record DemoContext(DemoOptions options, Path directory, Supplier<StateMachine> m
                 .withConfiguration(config -> config.withInstances(instances));
     }
 
-    /** Plain Ratis with the faulty engine on every node. */
     static Subject faultyPlainRatis() {
         return new Subject(
                 DrillProvider.APPLICATION, Subject.OWN_SIZES, onThreeNodes(DrillProvider.FAULTY), Release.COMMITTED, 1);

@@ -39,7 +39,6 @@ public enum InjectedFault {
         return effect;
     }
 
-    /** Returns the poison order that triggers this fault. */
     public byte[] order() {
         return NewOrder.ioc(SYMBOL, orderId, Side.BUY, QUANTITY_LOTS, PRICE_TICKS)
                 .encode();

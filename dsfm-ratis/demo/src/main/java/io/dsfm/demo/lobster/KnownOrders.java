@@ -10,7 +10,6 @@ import java.util.Map;
  */
 final class KnownOrders {
 
-    /** The price of an unknown order. */
     static final long NO_PRICE = 0;
 
     private record Known(long priceTicks, long leftLots) {}

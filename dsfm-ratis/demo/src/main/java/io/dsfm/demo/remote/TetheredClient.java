@@ -45,7 +45,6 @@ final class TetheredClient implements OrderEntry.Receiver {
         this.entry = new GroupEntry(options, GroupClient::connect, this);
     }
 
-    /** Encodes client options as arguments for {@link #main}. */
     static List<String> arguments(ClientOptions options) {
         List<String> arguments = new ArrayList<>(List.of(
                 options.group(),

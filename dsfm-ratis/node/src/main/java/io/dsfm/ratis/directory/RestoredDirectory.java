@@ -65,7 +65,6 @@ public final class RestoredDirectory implements AutoCloseable {
         }));
     }
 
-    /** Whether a restore into this directory was interrupted. */
     public static boolean isUnfinished(Path directory) {
         return Files.exists(directory.resolve(UNFINISHED)) && !Files.exists(directory.resolve(DataIdentity.FILE));
     }

@@ -40,7 +40,6 @@ public final class DiskFault {
         return causes(failure).reduce((outer, inner) -> inner).orElseThrow();
     }
 
-    /** A failure followed by its chain of causes. */
     public static Stream<Throwable> causes(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }

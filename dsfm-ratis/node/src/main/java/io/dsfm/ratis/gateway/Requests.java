@@ -22,7 +22,6 @@ public final class Requests {
         this.allocator = allocator;
     }
 
-    /** Copies the reader's current request. */
     void add(SubmitReader request) {
         if (size == 0) {
             bytes = allocator.buffer(request.remainingBytes());

@@ -210,7 +210,6 @@ public final class SubmitReader {
         return inputBytes;
     }
 
-    /** Copies the {@link #inputBytes} bytes of the input. */
     public void copyInput(byte[] target, int offset) {
         if (inputBytes > 0) {
             in.getBytes(inputOffset, target, offset, inputBytes);

@@ -20,7 +20,6 @@ public record Handshake(
         String memory,
         String jar) {
 
-    /** The protocol version. */
     public static final int VERSION = 1;
 
     /** Key in both directions: the protocol version. */

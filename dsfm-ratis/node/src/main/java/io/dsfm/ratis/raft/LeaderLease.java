@@ -29,7 +29,6 @@ public final class LeaderLease {
         voters = Set.copyOf(nodes);
     }
 
-    /** The follower acknowledged a request that was sent at {@code sentNanos}. */
     public void onHeard(String follower, long sentNanos) {
         heardNanos.merge(follower, sentNanos, (one, other) -> one - other > 0 ? one : other);
     }

@@ -56,7 +56,6 @@ public final class DiskControl {
         }
     }
 
-    /** The control file that belongs to a journal. */
     public static Path of(Path journal) {
         return journal.resolveSibling(journal.getFileName() + ".disk");
     }

@@ -67,7 +67,6 @@ public enum FaultKind {
         return group;
     }
 
-    /** Whether the fault requires the Java agent in the nodes. */
     public boolean needsAgent() {
         return needsAgent;
     }

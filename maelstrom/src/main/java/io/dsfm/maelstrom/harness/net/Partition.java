@@ -40,7 +40,6 @@ public record Partition(String description, Set<Link> cut) {
         return !cut.isEmpty() && cut.contains(new Link(source, destination));
     }
 
-    /** Creates a partition of the given shape with randomly assigned nodes. */
     public static Partition of(Shape shape, List<String> nodes, Random random) {
         List<String> order = new ArrayList<>(nodes);
         Collections.shuffle(order, random);

@@ -10,7 +10,6 @@ public sealed interface Result {
     /** The register or number does not exist. */
     record Absent() implements Result {}
 
-    /** A register's value. */
     record Value(byte[] bytes) implements Result {}
 
     /** A number, a sum or an index. */

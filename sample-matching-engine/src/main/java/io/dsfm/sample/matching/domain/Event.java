@@ -6,7 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** A decoded event, for consumers of the result stream. Variants write events with {@link ResultPublisher}. */
 public sealed interface Event {
 
-    /** A symbol was added. */
     record SymbolAdded(int symbolId, String name) implements Event {}
 
     /** An order was accepted as submitted. Its fills follow. */
@@ -41,7 +40,6 @@ public sealed interface Event {
     /** A symbol was opened, halted or closed. */
     record StateSet(int symbolId, SymbolState state) implements Event {}
 
-    /** A symbol was configured. */
     record Configured(Configure terms) implements Event {}
 
     /** The new state of a price level. A level with no orders has been removed. */

@@ -28,7 +28,6 @@ public enum OrderType {
         return code;
     }
 
-    /** Whether orders of this type have a limit price. */
     public boolean hasPrice() {
         return this != MARKET && this != STOP;
     }

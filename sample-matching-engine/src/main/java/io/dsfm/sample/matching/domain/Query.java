@@ -58,7 +58,6 @@ public sealed interface Query {
         }
     }
 
-    /** Requests a report on a symbol. */
     record Report(int symbolId) implements Query {
         static final byte CODE = 4;
 

@@ -19,7 +19,6 @@ public final class ResultPublisher {
     private Outputs outputs = ClosedOutputs.INSTANCE;
     private long clientId;
 
-    /** Creates a publisher that reads the current command's fields from {@code command}. */
     public ResultPublisher(CommandDecoder command) {
         this.command = command;
     }

@@ -107,7 +107,6 @@ public final class SnapshotWriter {
         extension(0, 0, 0, 0, 0, 0);
     }
 
-    /** Ends the snapshot with the digest of the state. */
     public void end(long digest) throws IOException {
         BigEndian.putLong(buffer, reserve(SnapshotFormat.TRAILER_BYTES), digest);
         out.write(buffer, 0, used);

@@ -22,7 +22,6 @@ final class SeededRandom {
         return (int) ((next() >>> 32) * bound >>> 32);
     }
 
-    /** True with probability {@code times / outOf}. */
     boolean chance(int times, int outOf) {
         return below(outOf) < times;
     }

@@ -27,7 +27,6 @@ final class Queues {
         return order.isWaiting() ? order.stopPriceTicks : order.priceTicks;
     }
 
-    /** Appends an order to the queue at its price. */
     void add(Order order) {
         levels.computeIfAbsent(priceTicks(order), Level::new).add(order);
         orders++;

@@ -29,7 +29,6 @@ final class Snapshots {
         }
     }
 
-    /** Reads the orders of the reader's current symbol. */
     static void readOrders(Book book, SnapshotReader reader, Orders orders) throws IOException {
         int sections = book.inCanonicalOrder().size();
         for (int section = 0; section < sections; section++) {

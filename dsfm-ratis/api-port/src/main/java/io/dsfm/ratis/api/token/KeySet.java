@@ -87,7 +87,6 @@ record KeySet(List<JWK> keys) {
         }
     }
 
-    /** Whether one of the keys has signed the token. */
     boolean verifies(SignedJWT token) {
         JWSHeader header = token.getHeader();
         return keys.stream()

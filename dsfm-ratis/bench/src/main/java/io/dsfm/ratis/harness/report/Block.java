@@ -8,7 +8,6 @@ public sealed interface Block permits Text, Table, Plot, Block.Items, Block.Tile
 
     boolean isEmpty();
 
-    /** A bulleted list. */
     record Items(List<Text> items) implements Block {
 
         public static Items of(Text.Tone tone, List<String> items) {

@@ -88,7 +88,6 @@ final class BackupTransfer {
         }
     }
 
-    /** Reports the failure to the next request. */
     private void failNext(Exception failure) {
         try {
             completeNext(request -> request.completeExceptionally(failure));

@@ -8,6 +8,5 @@ package io.dsfm.ratis.node.backup;
  */
 public record RestorePoint(long sequence, long timestampNanos) {
 
-    /** The end of the backup. */
     public static final RestorePoint END = new RestorePoint(Long.MAX_VALUE, Long.MAX_VALUE);
 }

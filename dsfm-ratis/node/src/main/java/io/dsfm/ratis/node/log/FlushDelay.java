@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FlushDelay {
 
-    /** Flushes immediately. */
     public static final FlushDelay NONE = new FlushDelay(Duration.ZERO);
 
     private static final long NONE_AWAITED = 0;

@@ -50,7 +50,6 @@ final class RecentEntries {
         return oldest.index();
     }
 
-    /** Drops the entries above {@code index}. */
     void truncate(long index) {
         while (end > first && at(end - 1).index() > index) {
             end--;

@@ -65,7 +65,6 @@ public final class SkipAgent {
         feed.skips(stored);
     }
 
-    /** Returns the held and the skipped inputs. */
     public List<SkippedInput> status() {
         return stored.all().stream()
                 .map(skip -> SkippedInput.newBuilder()

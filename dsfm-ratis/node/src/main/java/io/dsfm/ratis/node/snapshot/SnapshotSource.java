@@ -13,7 +13,6 @@ public interface SnapshotSource {
 
     String node();
 
-    /** The snapshot's last entry. */
     EntryId entry();
 
     /** The size of the file, or 0 until it is known. */

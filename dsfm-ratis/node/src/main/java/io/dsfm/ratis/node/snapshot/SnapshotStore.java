@@ -48,7 +48,6 @@ public final class SnapshotStore {
     private final RaftDirectory directory;
     private volatile @Nullable SnapshotHandle latest;
 
-    /** A complete snapshot in a temporary file. */
     public record Temporary(Path file, SnapshotName stored) {}
 
     public SnapshotStore(RaftDirectory directory, SnapshotFile.Identity identity) {
@@ -215,7 +214,6 @@ public final class SnapshotStore {
         return null;
     }
 
-    /** Deletes the snapshots below an index. */
     public void deleteBefore(long index) throws IOException {
         for (SnapshotName old :
                 list().stream().filter(each -> each.index() < index).toList()) {

@@ -20,7 +20,6 @@ public record SnapshotName(Path file, long term, long index) {
         return new EntryId(term, index);
     }
 
-    /** The file in which Ratis keeps the snapshot's checksum. */
     public Path checksumFile() {
         return MD5FileUtil.getDigestFileForFile(file.toFile()).toPath();
     }

@@ -142,7 +142,6 @@ public final class BackupReader {
         throw damaged("unexpected record");
     }
 
-    /** Returns all remaining entries. */
     public List<BackupEntry> entries() throws IOException {
         List<BackupEntry> all = new ArrayList<>();
         for (BackupEntry entry = next(); entry != null; entry = next()) {
@@ -199,7 +198,6 @@ public final class BackupReader {
         return new DamagedBackupException(what + ", after byte " + position + whole);
     }
 
-    /** Presents the snapshot's chunks as one stream. */
     private final class SnapshotStream extends InputStream {
         /** The bytes after the current chunk. */
         private long left = header.snapshotBytes();

@@ -36,7 +36,6 @@ public final class BackupWriter {
         this(out, header, List.of());
     }
 
-    /** Writes the header and the application's jars. */
     public BackupWriter(OutputStream out, BackupHeader header, List<Path> jars) throws IOException {
         this.out = out;
         write(MAGIC);

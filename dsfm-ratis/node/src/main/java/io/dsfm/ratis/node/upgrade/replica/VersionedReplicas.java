@@ -213,7 +213,6 @@ public final class VersionedReplicas implements ReplicaStore, Versions {
         return replica;
     }
 
-    /** Closes the latest replica and its machines. */
     void closeLatest() {
         if (latest != null) {
             latest.close();

@@ -33,7 +33,6 @@ final class KindCounts {
         }
     }
 
-    /** Returns the name under which a kind is counted. */
     String nameOf(String kind) {
         return counts.size() < KINDS_MAX || counts.containsKey(kind) ? kind : OTHERS;
     }
