@@ -35,6 +35,10 @@ public final class CommandException extends Exception {
         return new CommandException(ExitCode.USAGE, message);
     }
 
+    static CommandException usage(String message, Throwable cause) {
+        return new CommandException(ExitCode.USAGE, message, cause);
+    }
+
     static CommandException unreachable(String message) {
         return new CommandException(ExitCode.UNREACHABLE, message);
     }

@@ -57,11 +57,11 @@ final class DevCommand extends DsfmCommand {
             }
             LogConfigurator.showApplication();
             DevNode node = new DevNode(api, clients);
-            try (NodeShutdown shutdown = NodeShutdown.install(node::stop, Duration.ofSeconds(15), err())) {
+            try (NodeShutdown shutdown = new NodeShutdown(node::stop, Duration.ofSeconds(15), err())) {
                 return watch(node, api, clients);
             }
         } catch (IOException e) {
-            throw new CommandException(ExitCode.FAILED, "cannot use .dsfm-dev, which --reset clears: " + e, e);
+            throw CommandException.failed("cannot use .dsfm-dev, which --reset clears: " + e, e);
         }
     }
 

@@ -73,10 +73,10 @@ final class FileLoad {
             }
             return at.rejected > 0 ? ExitCode.ROWS_REJECTED : ExitCode.OK;
         } catch (IllegalArgumentException e) {
-            throw new CommandException(ExitCode.USAGE, "cannot load " + file + ": " + e.getMessage(), e);
+            throw CommandException.usage("cannot load " + file + ": " + e.getMessage(), e);
         } catch (IOException e) {
             String advice = "; --state names another directory, but an empty one starts from the first row";
-            throw new CommandException(ExitCode.FAILED, "cannot keep the progress in " + state + ": " + e + advice, e);
+            throw CommandException.failed("cannot keep the progress in " + state + ": " + e + advice, e);
         }
     }
 
@@ -117,7 +117,7 @@ final class FileLoad {
         }
         if (!content.equals(checksum())) {
             String advice = "'dsfm tail' shows what was executed: client=" + at.clientId;
-            throw new CommandException(ExitCode.FAILED, "the file changed during the load; " + advice);
+            throw CommandException.failed("the file changed during the load; " + advice);
         }
         return at;
     }

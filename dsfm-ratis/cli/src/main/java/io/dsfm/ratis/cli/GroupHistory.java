@@ -68,7 +68,7 @@ final class GroupHistory implements GroupFormats.Source {
             }
             return askAll(request, suffices);
         } catch (ConfigException e) {
-            throw new CommandException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+            throw CommandException.usage(String.valueOf(e.getMessage()), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandException(ExitCode.UNREACHABLE, "interrupted while asking the group", e);
@@ -97,9 +97,7 @@ final class GroupHistory implements GroupFormats.Source {
     private List<Answer> askAll(HistoryRequest request, Predicate<Answer> suffices)
             throws ConfigException, CommandException, InterruptedException {
         List<Answer> all = new CopyOnWriteArrayList<>();
-        List<NodeAddress> nodes = addresses.stream()
-                .map(address -> new NodeAddress(NodeAddress.UNNAMED, address))
-                .toList();
+        List<NodeAddress> nodes = addresses.stream().map(NodeAddress::unnamed).toList();
         List<NodeAnswer<Answer>> asked = NodeRequests.askUntilAnswered(
                 nodes,
                 group,

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.proto.Status;
 import java.util.Comparator;
 import java.util.List;
@@ -45,7 +46,7 @@ final class GroupLeader {
                 throw CommandException.unreachable("the group has no leader: nodes=" + members);
             }
             Thread.sleep(PAUSE_MILLIS);
-            states = NodeRequests.glanceAtAll(members, group, group.deadline());
+            states = NodeRequests.statusOfAll(members, group, group.deadline(), NodeClient::glance);
         }
         // A stale node with another group id cannot lead, and need not block the command.
         GroupIds.requireOne(states.stream().filter(GroupLeader::isLeader).toList());

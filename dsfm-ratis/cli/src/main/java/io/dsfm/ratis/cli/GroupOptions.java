@@ -1,6 +1,8 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.NodeConnector;
+import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
@@ -163,10 +165,7 @@ final class GroupOptions {
                     .toList();
         }
         List<HostPort> addresses = nodes == null ? ofEnvironment() : nodes;
-        return addresses.stream()
-                .distinct()
-                .map(address -> new NodeAddress(NodeAddress.UNNAMED, address))
-                .toList();
+        return addresses.stream().distinct().map(NodeAddress::unnamed).toList();
     }
 
     /** Lets a command with several steps continue after it has removed the only node that it was given. */
@@ -241,6 +240,17 @@ final class GroupOptions {
             }
         }
         return tls;
+    }
+
+    ClientOptions clientOptions(long clientId, int window, Duration timeout) throws ConfigException {
+        return new ClientOptions(addresses(), group(), clientId, window, timeout, tls(), groupId());
+    }
+
+    StreamOptions.Builder streamOptions() throws ConfigException {
+        return StreamOptions.builder(addresses())
+                .group(group())
+                .groupId(groupId())
+                .tls(tls());
     }
 
     Duration deadline() {

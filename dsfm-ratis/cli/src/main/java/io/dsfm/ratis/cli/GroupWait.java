@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.proto.Status;
 import java.io.PrintWriter;
@@ -48,7 +49,8 @@ final class GroupWait {
         while (true) {
             try {
                 members = members.isEmpty() ? NodeRequests.members(group, timeout()) : members;
-                List<NodeAnswer<Status>> answers = NodeRequests.glanceAtAll(members, group, timeout());
+                List<NodeAnswer<Status>> answers =
+                        NodeRequests.statusOfAll(members, group, timeout(), NodeClient::glance);
                 members = answers.stream().map(NodeAnswer::address).toList();
                 NodeRequests.requireAnyAnswer(answers);
                 return answers;

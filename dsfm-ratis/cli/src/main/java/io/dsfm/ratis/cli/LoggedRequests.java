@@ -81,8 +81,7 @@ final class LoggedRequests implements AutoCloseable {
             }
             Thread.sleep(RETRY_MILLIS);
         }
-        throw new CommandException(
-                ExitCode.UNREACHABLE, "no node sends requests: " + hint + "last failure: " + failure);
+        throw CommandException.unreachable("no node sends requests: " + hint + "last failure: " + failure);
     }
 
     private @Nullable LoggedInputs ask(HostPort node, long index, String groupId) throws ConfigException {

@@ -111,7 +111,7 @@ final class NewCommand extends DsfmCommand {
                         "the directory is not empty: found " + found.next() + "; accepted: an empty or new directory");
             }
         } catch (NotDirectoryException e) {
-            throw new CommandException(ExitCode.USAGE, "not a directory: " + directory, e);
+            throw CommandException.usage("not a directory: " + directory, e);
         } catch (IOException e) {
             throw CommandException.failed("the directory cannot be read: " + e, e);
         }

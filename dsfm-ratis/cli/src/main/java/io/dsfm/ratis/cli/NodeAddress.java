@@ -8,6 +8,10 @@ record NodeAddress(String node, HostPort address) {
 
     static final String UNNAMED = "";
 
+    static NodeAddress unnamed(HostPort address) {
+        return new NodeAddress(UNNAMED, address);
+    }
+
     static NodeAddress of(MemberStatus member) {
         return new NodeAddress(member.getNode(), HostPort.parse(member.getClientAddress()));
     }

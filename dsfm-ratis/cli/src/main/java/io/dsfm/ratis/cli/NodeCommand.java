@@ -107,8 +107,7 @@ final class NodeCommand extends DsfmCommand {
                 start.stop();
             }
         };
-        try (NodeShutdown shutdown =
-                NodeShutdown.install(stop, config.timeouts().shutdown(), err())) {
+        try (NodeShutdown shutdown = new NodeShutdown(stop, config.timeouts().shutdown(), err())) {
             node = start.run(() -> prepare(config));
             shutdown.exitOnUncaught();
             if (node.awaitRestored()) {

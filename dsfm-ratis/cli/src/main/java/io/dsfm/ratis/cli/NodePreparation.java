@@ -30,9 +30,7 @@ final class NodePreparation {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodePreparation.class);
     private static final Duration WARM_UP = Duration.ofSeconds(1);
-    /**
-     * Shorter than the training of {@code dsfm prepare}, because it competes with the running node.
-     */
+    /** Shorter than the training of {@code dsfm prepare}, because it competes with the running node. */
     private static final Duration TRAINING_LOAD = Duration.ofSeconds(10);
 
     /** The shortest period of load in a warm-up before the node starts, when it competes with nothing. */

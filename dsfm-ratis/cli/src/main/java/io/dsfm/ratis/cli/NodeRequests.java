@@ -110,12 +110,6 @@ final class NodeRequests {
         }
     }
 
-    /** Like {@link #statusOfAll}, without digests and metrics. */
-    static List<NodeAnswer<Status>> glanceAtAll(List<NodeAddress> nodes, GroupOptions group, Duration timeout)
-            throws ConfigException, InterruptedException {
-        return statusOfAll(nodes, group, timeout, NodeClient::glance);
-    }
-
     /**
      * Fetches the status of these nodes and of any other members they report, because the membership may have changed
      * since the configuration was written.
@@ -163,7 +157,7 @@ final class NodeRequests {
     /** Returns the status of every node that the options name or that the group reports. */
     static List<NodeAnswer<Status>> glanceAtAll(GroupOptions group)
             throws ConfigException, CommandException, InterruptedException {
-        return glanceAtAll(members(group), group, group.deadline());
+        return statusOfAll(members(group, group.deadline()), group, group.deadline(), NodeClient::glance);
     }
 
     /** Returns the nodes that gave these answers, without those that the leader no longer lists as members. */
@@ -195,12 +189,6 @@ final class NodeRequests {
      * Returns the members that this command has last seen, or else those in the configuration, or else those that the
      * first answering node lists. They may be outdated, and are therefore only where a search starts.
      */
-    static List<NodeAddress> members(GroupOptions group)
-            throws ConfigException, CommandException, InterruptedException {
-        return members(group, group.deadline());
-    }
-
-    /** Like {@link #members(GroupOptions)}, with a timeout other than the command's deadline. */
     static List<NodeAddress> members(GroupOptions group, Duration timeout)
             throws ConfigException, CommandException, InterruptedException {
         if (!group.knownMembers().isEmpty()) {
@@ -210,27 +198,23 @@ final class NodeRequests {
             return group.nodes();
         }
         List<NodeAnswer<Welcome>> welcomes = ask(group.nodes(), group, timeout, WELCOME, false);
-        for (NodeAnswer<Welcome> answer : welcomes) {
-            if (answer.value() != null) {
-                List<NodeAddress> members = new ArrayList<>();
-                for (Member member : answer.value().getMembersList()) {
-                    members.add(new NodeAddress(member.getNode(), HostPort.parse(member.getClientAddress())));
-                }
-                for (NodeAnswer<Welcome> other : welcomes) {
-                    if (GroupIds.isForeign(other, answer.value()) && !members.contains(other.address())) {
-                        members.add(other.address()); // so that the caller notices the second group
-                    }
-                }
-                return members;
+        Welcome first = NodeAnswer.values(welcomes).findFirst().orElseThrow(() -> noneReachable(welcomes));
+        List<NodeAddress> members = new ArrayList<>();
+        for (Member member : first.getMembersList()) {
+            members.add(new NodeAddress(member.getNode(), HostPort.parse(member.getClientAddress())));
+        }
+        for (NodeAnswer<Welcome> other : welcomes) {
+            if (GroupIds.isForeign(other, first) && !members.contains(other.address())) {
+                members.add(other.address()); // so that the caller notices the second group
             }
         }
-        throw noneReachable(welcomes);
+        return members;
     }
 
     /** Finds a member. It asks the others only if that member does not answer where it is expected. */
     static NodeAddress locate(GroupOptions group, String node)
             throws ConfigException, CommandException, InterruptedException {
-        for (NodeAddress expected : members(group)) {
+        for (NodeAddress expected : members(group, group.deadline())) {
             if (expected.node().equals(node)) {
                 NodeAnswer<Welcome> answer = ask(expected, group, WELCOME);
                 if (answer.exitCode() != ExitCode.UNREACHABLE

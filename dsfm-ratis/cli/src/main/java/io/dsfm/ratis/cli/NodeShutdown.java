@@ -23,16 +23,12 @@ final class NodeShutdown implements AutoCloseable {
     private final PrintWriter err;
     private final Thread hook = new Thread(this::stop, "dsfm-shutdown");
 
-    private NodeShutdown(AutoCloseable node, Duration timeout, PrintWriter err) {
+    /** Installs the shutdown hook. */
+    NodeShutdown(AutoCloseable node, Duration timeout, PrintWriter err) {
         this.node = node;
         this.timeout = timeout.plus(GRACE);
         this.err = err;
-    }
-
-    static NodeShutdown install(AutoCloseable node, Duration timeout, PrintWriter err) {
-        NodeShutdown shutdown = new NodeShutdown(node, timeout, err);
-        Runtime.getRuntime().addShutdownHook(shutdown.hook);
-        return shutdown;
+        Runtime.getRuntime().addShutdownHook(hook);
     }
 
     /** From now on, an uncaught exception on any thread also terminates the process. */

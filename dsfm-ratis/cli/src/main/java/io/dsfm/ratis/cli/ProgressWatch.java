@@ -26,8 +26,8 @@ final class ProgressWatch {
     private final Map<String, Reported> nodes = new HashMap<>();
     private @Nullable String lastActivity;
 
-    private static final class Reported {
-        long printedNanos;
+    private final class Reported {
+        long printedNanos = nanoClock.getAsLong() - LINE_NANOS / 2;
         /** The step in the last report, unless the command had advanced. */
         @Nullable
         String stalledActivity;
@@ -50,12 +50,7 @@ final class ProgressWatch {
     /** Handles a node's report, and returns whether the command has advanced. */
     synchronized boolean onReport(String node, CommandProgress progress) {
         long nowNanos = nanoClock.getAsLong();
-        Reported reported = nodes.get(node);
-        if (reported == null) {
-            reported = new Reported();
-            reported.printedNanos = nowNanos - LINE_NANOS / 2;
-            nodes.put(node, reported);
-        }
+        Reported reported = nodes.computeIfAbsent(node, first -> new Reported());
         if (nowNanos - reported.printedNanos >= LINE_NANOS) {
             reported.printedNanos = nowNanos;
             err.println(node + ": " + progress.getActivity());

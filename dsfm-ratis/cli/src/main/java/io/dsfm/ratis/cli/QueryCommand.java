@@ -1,6 +1,5 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.DatedAnswer;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.statemachine.TextFormat;
@@ -53,10 +52,7 @@ final class QueryCommand extends GroupCommand {
             return ExitCode.OK.code();
         }
         long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-        ClientOptions options =
-                new ClientOptions(group.addresses(), group.group(), id, 1, group.left(), group.tls(), group.groupId());
-
-        try (GroupClient client = GroupClient.connect(options)) {
+        try (GroupClient client = GroupClient.connect(group.clientOptions(id, 1, group.left()))) {
             byte[] answer = GroupAnswers.await(client.query(query), group, "the query got no answer");
             print(new ResultText(format, text.json()).answer(answer));
         }

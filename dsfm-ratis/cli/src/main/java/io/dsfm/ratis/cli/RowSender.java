@@ -80,7 +80,7 @@ final class RowSender {
             save();
             if (isStopping) {
                 progress.accept("interrupted" + RESUME);
-                throw new CommandException(ExitCode.FAILED, "");
+                throw CommandException.failed("");
             }
         } catch (TimeoutException e) {
             save();

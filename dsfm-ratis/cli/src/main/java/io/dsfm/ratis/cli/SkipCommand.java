@@ -12,7 +12,6 @@ import io.dsfm.ratis.proto.Status;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -167,7 +166,7 @@ final class SkipCommand extends GroupCommand {
                                         : "the command is not complete, so repeat it: ")
                                 + answer.address() + ": " + answer.reason());
             }
-            if (!Objects.requireNonNull(answer.value()).isEmpty()) {
+            if (!answer.value().isEmpty()) {
                 objections.add(answer.address().node() + ": " + answer.value());
             }
         }

@@ -109,7 +109,7 @@ final class StatusCommand extends GroupCommand {
     private List<NodeAddress> nodes() throws Exception {
         if (!self) {
             try {
-                return NodeRequests.members(group);
+                return NodeRequests.members(group, group.deadline());
             } catch (CommandException e) {
                 return group.nodes(); // no node answers, which the table will show
             }

@@ -48,7 +48,12 @@ final class StatusJson {
                 .put("role", status.getRole())
                 .put("leaderReady", status.getLeaderReady())
                 .put("term", status.getTerm());
-        addLeader(node, status.getLeader());
+        Leader leader = status.getLeader();
+        if (leader.getNode().isEmpty()) {
+            node.putNull("leader");
+        } else {
+            node.put("leader", leader.getNode()).put("leaderAddress", leader.getClientAddress());
+        }
         node.put("lastLogIndex", status.getLastLogIndex())
                 .put("commitIndex", status.getCommitIndex())
                 .put("appliedIndex", status.getAppliedIndex())
@@ -89,14 +94,6 @@ final class StatusJson {
         status.getInstancesList().forEach(instance -> addInstance(instances.addObject(), instance));
         ObjectNode metrics = node.putObject("metrics");
         new TreeMap<>(status.getMetricsMap()).forEach(metrics::put);
-    }
-
-    private static void addLeader(ObjectNode node, Leader leader) {
-        if (leader.getNode().isEmpty()) {
-            node.putNull("leader");
-        } else {
-            node.put("leader", leader.getNode()).put("leaderAddress", leader.getClientAddress());
-        }
     }
 
     private static void addInstance(ObjectNode node, InstanceStatus instance) {

@@ -14,13 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoppableStart {
 
-    /** Work that needs no cleanup, even if it is interrupted. */
-    @FunctionalInterface
-    interface Preparation<N> {
-        /** Returns the action that starts the node. */
-        Callable<N> run() throws Exception;
-    }
-
     private final Thread starter = Thread.currentThread();
     /** The started node; null if the preparation failed or was interrupted. */
     private final CompletableFuture<@Nullable AutoCloseable> outcome = new CompletableFuture<>();
@@ -31,12 +24,13 @@ final class StoppableStart {
     /**
      * Runs the preparation and then starts the node.
      *
+     * @param preparation returns the action that starts the node; it must need no cleanup, even if it is interrupted
      * @throws InterruptedException if {@link #stop} was called meanwhile; that call closes the node
      */
-    <N extends AutoCloseable> N run(Preparation<N> preparation) throws Exception {
+    <N extends AutoCloseable> N run(Callable<Callable<N>> preparation) throws Exception {
         Callable<N> start;
         try {
-            start = preparation.run();
+            start = preparation.call();
             endPreparation();
         } catch (Exception | Error e) {
             outcome.complete(null);

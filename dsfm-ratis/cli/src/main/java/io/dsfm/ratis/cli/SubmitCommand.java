@@ -99,8 +99,7 @@ final class SubmitCommand extends GroupCommand {
 
     private ClientOptions options(long id, Duration deadline) throws Exception {
         try {
-            return new ClientOptions(
-                    group.addresses(), group.group(), id, window, deadline, group.tls(), group.groupId());
+            return group.clientOptions(id, window, deadline);
         } catch (IllegalArgumentException e) {
             throw usageError(String.valueOf(e.getMessage()), e);
         }

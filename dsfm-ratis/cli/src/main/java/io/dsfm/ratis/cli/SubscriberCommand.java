@@ -41,10 +41,7 @@ public abstract class SubscriberCommand extends GroupCommand {
 
     /** Returns stream options with the addresses, the expected group and the TLS settings. */
     protected final StreamOptions.Builder streamOptions() throws ConfigException {
-        return StreamOptions.builder(group.addresses())
-                .group(group.group())
-                .groupId(group.groupId())
-                .tls(group.tls());
+        return group.streamOptions();
     }
 
     /** Returns the formats of a service's versions; {@code jars} is called only if the group does not know enough. */
@@ -76,7 +73,7 @@ public abstract class SubscriberCommand extends GroupCommand {
         }
         InetSocketAddress address = new InetSocketAddress(http.host(), http.port());
         if (address.isUnresolved()) {
-            throw new CommandException(ExitCode.USAGE, "--http: unknown host: found '" + http.host() + "'");
+            throw CommandException.usage("--http: unknown host: found '" + http.host() + "'");
         }
         Map<String, HttpPage> pages = Map.of(
                 "/metrics",
@@ -89,7 +86,7 @@ public abstract class SubscriberCommand extends GroupCommand {
             LoggerFactory.getLogger(getClass()).info("serves metrics at http://{}/metrics", http);
             return port;
         } catch (UncheckedIOException e) {
-            throw new CommandException(ExitCode.FAILED, "--http: " + e.getMessage(), e);
+            throw CommandException.failed("--http: " + e.getMessage(), e);
         }
     }
 }

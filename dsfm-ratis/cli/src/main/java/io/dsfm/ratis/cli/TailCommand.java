@@ -97,13 +97,10 @@ final class TailCommand extends GroupCommand {
     }
 
     private void tail(Formats formats) throws Exception {
-        StreamOptions options = StreamOptions.builder(group.addresses())
-                .group(group.group())
-                .groupId(group.groupId())
+        StreamOptions options = group.streamOptions()
                 .from(from)
                 .filter(new ResultFilter(Set.copyOf(clients), eventTypes(formats)))
                 .source(source)
-                .tls(group.tls())
                 .build();
         group.left(); // starts the deadline
         try (ResultStream stream = ResultStream.open(options)) {

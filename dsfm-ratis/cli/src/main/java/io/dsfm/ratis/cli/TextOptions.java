@@ -159,8 +159,7 @@ final class TextOptions {
         try {
             return new ArrayList<>(Variants.all());
         } catch (ServiceConfigurationError | LinkageError e) {
-            throw new CommandException(
-                    ExitCode.USAGE,
+            throw CommandException.usage(
                     "a state machine provider cannot be loaded: " + (e instanceof LinkageError ? e : e.getMessage()),
                     e);
         }
@@ -174,10 +173,8 @@ final class TextOptions {
                 try {
                     providers.add(VariantJar.open(jar, config.application(), instance.variant()));
                 } catch (IOException e) {
-                    throw new CommandException(
-                            ExitCode.USAGE,
-                            "the text format cannot be loaded: " + e.getMessage() + "; accepted: --hex",
-                            e);
+                    throw CommandException.usage(
+                            "the text format cannot be loaded: " + e.getMessage() + "; accepted: --hex", e);
                 }
             }
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -37,7 +38,7 @@ final class StoppableStartTest {
 
     @Test
     void interruptsThePreparationAndWaitsUntilItHasTidiedUp() throws Exception {
-        StoppableStart.Preparation<AutoCloseable> endless = () -> {
+        Callable<Callable<AutoCloseable>> endless = () -> {
             try {
                 beginStop();
                 new CountDownLatch(1).await();
@@ -55,7 +56,7 @@ final class StoppableStartTest {
 
     @Test
     void opensNothingAfterAPreparationThatMissedTheInterrupt() throws Exception {
-        StoppableStart.Preparation<AutoCloseable> deaf = () -> {
+        Callable<Callable<AutoCloseable>> deaf = () -> {
             beginStop();
             return this::open;
         };
