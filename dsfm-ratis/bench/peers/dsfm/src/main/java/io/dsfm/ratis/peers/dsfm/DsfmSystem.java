@@ -151,8 +151,6 @@ public final class DsfmSystem implements SystemUnderTest {
 
     @Override
     public ClusterClient connect(Cluster cluster) throws IOException {
-        DsfmClient connection = new DsfmClient(cluster);
-        String times = System.getenv("BENCH_REQUEST_TIMES");
-        return times == null ? connection : new TimedClient(connection, Path.of(times));
+        return new DsfmClient(cluster);
     }
 }
