@@ -9,21 +9,21 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes the result of one input for plain Ratis, with the same content that a DSFM client receives.
+ * Encodes the result of one input outside a group, with the same content that a DSFM client receives.
  *
  * <p>Format, big-endian: index, sequence and timestamp (8 bytes each); reply length (4) and reply; event count (4);
  * then each event's type (4), length (4) and payload.
  *
  * <p>Threading: one thread, which calls {@link #begin} before each input.
  */
-final class PlainResult implements Outputs {
+public final class PlainResult implements Outputs {
 
     private byte[] reply = new byte[0];
     private int events;
     private final ByteArrayOutputStream eventBytes = new ByteArrayOutputStream(512);
 
     /** Discards the previous input's output. */
-    void begin() {
+    public void begin() {
         reply = new byte[0];
         events = 0;
         eventBytes.reset();
@@ -43,20 +43,15 @@ final class PlainResult implements Outputs {
 
     @Override
     public void scheduleTimer(long timerId, long deadlineNanos) {
-        throw noTimers(timerId);
+        throw new UnsupportedOperationException("timers are not supported outside a group: timerId=" + timerId);
     }
 
     @Override
     public void cancelTimer(long timerId) {
-        throw noTimers(timerId);
+        // no timer can have been scheduled
     }
 
-    private static UnsupportedOperationException noTimers(long timerId) {
-        return new UnsupportedOperationException(
-                "cannot benchmark an application with timers on plain Ratis: timerId=" + timerId);
-    }
-
-    byte[] encode(long index, long sequence, long timestampNanos) {
+    public byte[] encode(long index, long sequence, long timestampNanos) {
         ByteBuffer out = ByteBuffer.allocate(32 + reply.length + eventBytes.size());
         out.putLong(index).putLong(sequence).putLong(timestampNanos);
         out.putInt(reply.length).put(reply);
@@ -64,7 +59,7 @@ final class PlainResult implements Outputs {
         return out.array();
     }
 
-    static Result decode(long requestNumber, ByteBuffer in) {
+    public static Result decode(long requestNumber, ByteBuffer in) {
         long index = in.getLong();
         long sequence = in.getLong();
         long timestampNanos = in.getLong();

@@ -1,7 +1,6 @@
 package io.dsfm.ratis.cli;
 
-import java.io.FilterInputStream;
-import java.io.IOException;
+import io.dsfm.ratis.core.WatchedInput;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -47,20 +46,6 @@ final class ByteProgress {
     }
 
     InputStream of(InputStream stream) {
-        return new FilterInputStream(stream) {
-            @Override
-            public int read() throws IOException {
-                int read = super.read();
-                add(read < 0 ? 0 : 1);
-                return read;
-            }
-
-            @Override
-            public int read(byte[] target, int offset, int length) throws IOException {
-                int read = super.read(target, offset, length);
-                add(Math.max(0, read));
-                return read;
-            }
-        };
+        return new WatchedInput(stream, this::add);
     }
 }

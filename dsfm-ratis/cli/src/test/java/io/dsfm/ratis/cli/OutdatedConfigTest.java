@@ -77,6 +77,7 @@ final class OutdatedConfigTest {
         assertThat(succeed("backup " + directory.resolve("any.backup"))).contains("any.backup: ");
         assertThat(succeed("backup --from n3 " + directory.resolve("n3.backup")))
                 .contains("n3.backup: ");
+        assertThat(succeed("archive --once " + directory.resolve("archive"))).contains("has caught up");
         assertThat(succeed("differences --json")).contains("\"n1\"", "\"n2\"", "\"n3\"");
         assertThat(succeed("transfer n1")).isEqualTo("n1 is now the leader, replacing n2");
         assertThat(succeed("transfer n2")).isEqualTo("n2 is now the leader, replacing n1");

@@ -1,6 +1,6 @@
 package io.dsfm.demo.check;
 
-import io.dsfm.demo.check.ResultCodec.OutputBytes;
+import io.dsfm.ratis.bench.PlainResult;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
@@ -48,7 +48,7 @@ public final class Verifier {
     /** A fresh engine outside the group, which computes the expected outputs. */
     private final StateMachine model;
 
-    private final OutputBytes outputs = new OutputBytes();
+    private final PlainResult outputs = new PlainResult();
     private final PriorityQueue<Head> heads =
             new PriorityQueue<>(Comparator.comparingLong(Head::sequence).thenComparingInt(Head::client));
     private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
@@ -160,18 +160,18 @@ public final class Verifier {
     }
 
     private void replay(Journal journal, Result result, byte[] encoded, String name) throws IOException {
+        outputs.begin();
         model.execute(
                 new Context(result.index(), result.sequence(), result.timestampNanos(), journal.clientId()),
                 ByteBuffer.wrap(journal.input(result.requestNumber())).asReadOnlyBuffer(),
                 outputs);
-        byte[] expected = outputs.take();
-        byte[] found = ResultCodec.outputs(encoded);
-        if (!Arrays.equals(expected, found)) {
+        byte[] expected = ResultCodec.encode(result, outputs);
+        if (!Arrays.equals(expected, encoded)) {
             violation(
                     Kind.CONTRADICTED,
                     1,
                     "the result differs from the model's: " + name + ", expected=" + hex(expected) + ", found="
-                            + hex(found));
+                            + hex(encoded));
         }
     }
 

@@ -28,15 +28,12 @@ class ResultCodecTest {
     @Test
     void refusesBytesThatAreCutShort() {
         byte[] whole = ResultCodec.encode(RESULT);
-        int withoutEvents = ResultCodec.encode(new Result(1, 2, 3, 4, RESULT.reply(), List.of())).length;
-        int withOneEvent = whole.length - 2 * Integer.BYTES;
         for (int length = 0; length < whole.length; length++) {
             byte[] cut = Arrays.copyOf(whole, length);
-            if (length != withoutEvents && length != withOneEvent) {
-                assertThatThrownBy(() -> ResultCodec.decode(cut))
-                        .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessageContaining("not a result");
-            }
+
+            assertThatThrownBy(() -> ResultCodec.decode(cut))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("not a result");
         }
     }
 }

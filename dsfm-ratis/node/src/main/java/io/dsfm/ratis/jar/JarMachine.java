@@ -144,17 +144,7 @@ public class JarMachine implements StateMachine, AutoCloseable {
     public final Freezable.View freeze() {
         Freezable.View view =
                 Objects.requireNonNull(contextLoader.call(((Freezable) machine)::freeze), "freeze() returned null");
-        return new Freezable.View() {
-            @Override
-            public void writeSnapshot(OutputStream out) throws IOException {
-                contextLoader.run(() -> view.writeSnapshot(out));
-            }
-
-            @Override
-            public void release() {
-                contextLoader.run(view::release);
-            }
-        };
+        return contextLoader.wrap(Freezable.View.class, view);
     }
 
     private static final class WithRollback extends JarMachine implements Revertible {

@@ -1,6 +1,7 @@
 package io.dsfm.sample.matching.domain;
 
 import io.dsfm.statemachine.Outputs;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the events and the reply of one input, in the layouts of the specification. For a command, call
@@ -16,7 +17,9 @@ public final class ResultPublisher {
     private final byte[] cancelled = new byte[EventType.CANCELLED.sizeBytes()];
     private final byte[] reply = new byte[Reply.SIZE_BYTES];
     private final CommandDecoder command;
-    private Outputs outputs = ClosedOutputs.INSTANCE;
+    /** Null between inputs, so that stray output throws. */
+    private @Nullable Outputs outputs;
+
     private long clientId;
 
     public ResultPublisher(CommandDecoder command) {
@@ -35,7 +38,7 @@ public final class ResultPublisher {
     }
 
     public void endTimer() {
-        outputs = ClosedOutputs.INSTANCE;
+        outputs = null;
     }
 
     public void symbolAdded() {
@@ -220,6 +223,6 @@ public final class ResultPublisher {
         BigEndian.putLong(bytes, 24, restingLots);
         BigEndian.putLong(bytes, 32, cancelledLots);
         outputs.reply(bytes, 0, Reply.SIZE_BYTES);
-        outputs = ClosedOutputs.INSTANCE;
+        outputs = null;
     }
 }

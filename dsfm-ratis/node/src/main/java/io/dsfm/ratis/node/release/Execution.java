@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.QuarantineReason;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.SnapshotHeader;
 import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.WatchedInput;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
 import io.dsfm.ratis.node.instance.LeadLimit;
@@ -292,7 +293,11 @@ public final class Execution implements InstanceListener {
     private static void restoreVerified(Replica replica, int version, InputStream in, BooleanSupplier isOver)
             throws IOException {
         try {
-            replica.restoreSnapshot(version, new CancellableInput(in, isOver));
+            replica.restoreSnapshot(version, new WatchedInput(in, bytes -> {
+                if (isOver.getAsBoolean()) {
+                    throw new IOException("the restore was cancelled");
+                }
+            }));
         } catch (VersionException | MachineLostException e) {
             throw e;
         } catch (IOException | RuntimeException | LinkageError e) {

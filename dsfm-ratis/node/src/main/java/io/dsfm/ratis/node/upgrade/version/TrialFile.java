@@ -4,11 +4,11 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.dsfm.ratis.core.WatchedInput;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.FilterInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,14 +49,7 @@ public final class TrialFile implements AutoCloseable {
 
     /** Returns a buffered stream that reports its progress. */
     public static InputStream watch(InputStream source, Watcher watcher) {
-        InputStream watched = new FilterInputStream(source) {
-            @Override
-            public int read(byte[] bytes, int offset, int length) throws IOException {
-                watcher.onChunk();
-                return in.read(bytes, offset, length);
-            }
-        };
-        return new BufferedInputStream(watched, StateTransfer.CHUNK_BYTES);
+        return new BufferedInputStream(new WatchedInput(source, bytes -> watcher.onChunk()), StateTransfer.CHUNK_BYTES);
     }
 
     /** Writes the snapshot of a machine that runs {@code version}. */
