@@ -64,7 +64,6 @@ public final class CallerPolicy {
         return new Caller(client.name(), client.rights(), client.description(), client.keyOwner(), name, methods);
     }
 
-    /** Returns the caller that a verified token stands for. */
     public Caller ofToken(String subject) {
         String name = Tokens.PREFIX + subject;
         List<Permission> permissions = ofTokens.isEmpty() && ofCertificates.isEmpty() ? UNRESTRICTED : ofTokens;

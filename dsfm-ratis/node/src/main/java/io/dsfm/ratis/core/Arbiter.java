@@ -565,7 +565,6 @@ public class Arbiter {
         return disputes > 0;
     }
 
-    /** Returns the position of the instance's last outcome. */
     public long offeredPosition(int instance) {
         return offered[instance];
     }
@@ -581,12 +580,10 @@ public class Arbiter {
         return compared;
     }
 
-    /** Returns the position of the last result. */
     public long decidedPosition() {
         return decided;
     }
 
-    /** Returns the last position that is decided, or that a trusted instance has offered. */
     public long highestPosition() {
         return highest;
     }

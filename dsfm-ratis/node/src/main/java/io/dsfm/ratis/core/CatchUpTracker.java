@@ -45,7 +45,6 @@ public final class CatchUpTracker {
 
     private boolean isCaughtUp;
 
-    /** Creates the tracker of a node that has not caught up. */
     public CatchUpTracker(long toleranceNanos, long nowNanos) {
         this.toleranceNanos = toleranceNanos;
         reachedNanos = nowNanos - toleranceNanos - 1;
@@ -97,7 +96,6 @@ public final class CatchUpTracker {
         return isCaughtUp && lagNanos(nowNanos) <= toleranceNanos;
     }
 
-    /** Returns the age of the newest probe whose entry the node has reached. */
     public long lagNanos(long nowNanos) {
         return nowNanos - reachedNanos;
     }

@@ -44,7 +44,6 @@ public record DeployedJars(Map<Integer, Use> versions, int active, int previous)
         return jar != CONFIGURED && versions.containsKey(version) && jarOf(version) != jar;
     }
 
-    /** Returns the state after an activation. */
     public DeployedJars after(Input.Activate activate, long index) {
         if (versions.isEmpty() && activate.jar() == CONFIGURED) {
             return this;
@@ -56,7 +55,6 @@ public record DeployedJars(Map<Integer, Use> versions, int active, int previous)
         return new DeployedJars(next, active, previous).running(activate.from());
     }
 
-    /** Returns the state once this version runs. */
     public DeployedJars running(int version) {
         return versions.isEmpty() || version == active ? this : new DeployedJars(versions, version, active);
     }

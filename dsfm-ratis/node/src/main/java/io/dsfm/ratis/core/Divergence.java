@@ -25,10 +25,8 @@ public record Divergence(
         long number,
         @Nullable Outputs outputs) {
 
-    /** The encoded outputs of the two instances. */
     public record Outputs(byte[] first, byte[] other) {}
 
-    /** Creates a divergence that is not tied to one input. */
     public Divergence(int firstInstance, int otherInstance, long sequence, long index, String description) {
         this(firstInstance, otherInstance, sequence, index, description, 0, 0, null);
     }
@@ -36,7 +34,6 @@ public record Divergence(
     /** Pseudo-instance that stands for the results released by the leader. */
     public static final int LEADER = -1;
 
-    /** Describes how two outcomes differ. */
     static Divergence of(int firstInstance, Outcome first, int otherInstance, Outcome other) {
         long sequence = Math.max(sequenceOf(first.response()), sequenceOf(other.response()));
         return new Divergence(

@@ -106,7 +106,6 @@ public final class FallbackPoll {
         undecided.tailMap(highestPosition, false).clear();
     }
 
-    /** Whether there is nothing to ask about. */
     public boolean isIdle() {
         return undecided.isEmpty();
     }
@@ -149,7 +148,6 @@ public final class FallbackPoll {
         }
     }
 
-    /** Records that a request got no reply. */
     public void onFailure(Request request, long nowNanos) {
         voter(request.voter()).isAsked = false;
         request.questions().forEach(question -> record(request.voter(), question, new Answer(null, nowNanos)));

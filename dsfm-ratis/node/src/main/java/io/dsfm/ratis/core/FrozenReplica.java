@@ -26,7 +26,6 @@ public final class FrozenReplica {
         this.view = view;
     }
 
-    /** Whether the replica's state machine is {@link Freezable}. */
     public static boolean isSupported(Replica replica) {
         return replica.machine() instanceof Freezable;
     }

@@ -51,7 +51,6 @@ public sealed interface Input {
         }
     }
 
-    /** Keeps a session from expiring. */
     record KeepAlive(long clientId, long sessionId, Owner owner) implements Input {}
 
     record CloseSession(long clientId, long sessionId, Owner owner) implements Input {}

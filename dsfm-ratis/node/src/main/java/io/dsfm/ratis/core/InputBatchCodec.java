@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InputBatchCodec {
 
-    /** The size of an entry's header. */
     public static final int HEADER_BYTES = 13;
 
     /** The size of a submitted input, excluding its payload. */

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Failure: a malformed entry causes an {@link IllegalArgumentException}.
  */
 public final class InputReader {
-    /** The size of the smallest input. */
     private static final int INPUT_BYTES_MIN = 5;
 
     private final long index;

@@ -34,7 +34,6 @@ public class JoinRule {
     public enum Founders {
         /** The node must not bootstrap the group. */
         FORBIDDEN,
-        /** Every member. */
         ALL,
         /** A majority, once the caller has waited for the others. */
         MAJORITY
@@ -112,7 +111,6 @@ public class JoinRule {
         this.emptyIdsBefore = new long[nodes];
     }
 
-    /** Returns the id of the current round. */
     public long pollId() {
         return pollId;
     }

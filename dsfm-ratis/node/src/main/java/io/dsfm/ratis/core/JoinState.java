@@ -35,7 +35,6 @@ public record JoinState(
         this(status, directoryId, identity, founders, null);
     }
 
-    /** Returns the state of a node with an empty data directory. */
     public static JoinState empty(long directoryId) {
         return new JoinState(JoinStatus.NEW, directoryId, NO_IDENTITY, Set.of());
     }

@@ -17,7 +17,6 @@ public enum JoinStatus {
         this.description = description;
     }
 
-    /** Returns the wire code. */
     public int code() {
         return code;
     }
@@ -27,11 +26,6 @@ public enum JoinStatus {
         return description;
     }
 
-    /**
-     * Returns the status with this wire code.
-     *
-     * @throws IllegalArgumentException if the code is unknown
-     */
     public static JoinStatus of(int code) {
         for (JoinStatus status : values()) {
             if (status.code == code) {

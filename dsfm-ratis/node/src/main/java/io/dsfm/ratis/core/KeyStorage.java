@@ -7,7 +7,6 @@ package io.dsfm.ratis.core;
  */
 public interface KeyStorage {
 
-    /** Keeps everything on the heap. */
     KeyStorage HEAP = bytes -> (offset, target, at, length) -> System.arraycopy(bytes, offset, target, at, length);
 
     /** Immutable stored bytes. */

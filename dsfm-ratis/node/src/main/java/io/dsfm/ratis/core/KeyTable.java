@@ -87,7 +87,6 @@ final class KeyTable {
         });
     }
 
-    /** Discards everything after {@code end}. */
     private void truncate() {
         log.truncate(end.address);
         milestones.tailMap(end.address).clear();
@@ -114,7 +113,6 @@ final class KeyTable {
         expire(nowNanos);
     }
 
-    /** Evicts the keys that the limits do not allow. */
     void expire(long nowNanos) {
         endProtection(nowNanos);
         oldest = skip(atOldest, oldest, oldestProtected, nowNanos - limits.retentionNanos(), limits.softBytesMax());

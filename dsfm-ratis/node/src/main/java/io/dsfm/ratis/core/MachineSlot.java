@@ -65,13 +65,11 @@ final class MachineSlot {
         return machine;
     }
 
-    /** Returns the machine if it supports rollback, otherwise null. */
     @Nullable
     Revertible revertible() {
         return revertible;
     }
 
-    /** Returns the machine if it accepts inputs in advance, otherwise null. */
     @Nullable
     PipelinedMachine pipelined() {
         return pipelined;
@@ -209,7 +207,6 @@ final class MachineSlot {
         }
     }
 
-    /** Discards a machine unless it is running or retained for rollback. */
     private void discard(Replaced one) {
         if (!isKept(one.machine)) {
             versions.discard(one.machine, one.version);
@@ -271,7 +268,6 @@ final class MachineSlot {
         }
     }
 
-    /** Fires a timer and returns the encoded output. */
     byte[] onTimer(ReplicaCursor context, TimerTable.Timer timer, Output output) {
         announceEra(machine, context);
         context.isEraNew = false;

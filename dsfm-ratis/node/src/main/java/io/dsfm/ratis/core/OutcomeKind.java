@@ -2,11 +2,9 @@ package io.dsfm.ratis.core;
 
 /** What happened to an input. */
 public enum OutcomeKind {
-    /** A client's input was executed. */
     EXECUTED,
     /** A retry of an executed request, answered from the cache. */
     REPEATED,
-    /** A timer fired. */
     TIMER_FIRED,
     /** The client abandoned the request, or an operator skipped the request or timer. It is never executed. */
     SKIPPED,
@@ -20,7 +18,6 @@ public enum OutcomeKind {
     SESSION_SUPERSEDED,
     /** Rejected: the request number was already used for a different input. */
     NUMBER_REUSED,
-    /** A session was opened. */
     SESSION_OPENED,
     /** No session was opened because the session limit is reached. */
     SESSIONS_FULL,

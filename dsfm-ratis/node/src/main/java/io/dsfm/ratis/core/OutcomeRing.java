@@ -24,7 +24,6 @@ final class OutcomeRing {
     private final int instances;
     private final int slotsMax;
     private @Nullable OutcomeSet[] slots;
-    /** Dropped sets, kept for reuse. */
     private final ArrayDeque<OutcomeSet> spares = new ArrayDeque<>();
 
     /** Creates a ring that can hold at least {@code span} consecutive positions. */

@@ -47,7 +47,6 @@ public sealed interface OutcomeRun permits Outcome, ResultRun {
     /** Returns the size of an encoded output, or 0 if there is none. */
     int outputBytesAt(long position);
 
-    /** Returns the total size of the encoded outputs. */
     int outputBytes();
 
     /** Returns one outcome as an object, which may copy its output. */

@@ -17,11 +17,11 @@ final class OutcomeSet {
     final int[] arrival;
     /** Number of arrivals. Outcomes of a quarantined instance stay until it is rebuilt. */
     int count;
-    /** Whether there is an unresolved disagreement. */
+
     boolean isDisputed;
     /** Whether {@link ArbiterEffects#halted} was called for this position. */
     boolean isHalted;
-    /** Whether any instance has added a fallback. */
+
     private boolean hasFallback;
 
     OutcomeSet(int instances) {

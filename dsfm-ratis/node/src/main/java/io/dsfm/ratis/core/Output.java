@@ -36,7 +36,6 @@ public final class Output implements Outputs {
         /** Schedules a timer, replacing any timer with the same id. */
         void schedule(long timerId, long deadlineNanos);
 
-        /** Cancels a timer if it is scheduled. */
         void cancel(long timerId);
     }
 

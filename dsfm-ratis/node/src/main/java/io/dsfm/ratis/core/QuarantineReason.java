@@ -2,7 +2,6 @@ package io.dsfm.ratis.core;
 
 /** Why an instance was quarantined. */
 public enum QuarantineReason {
-    /** Its state machine threw. */
     THREW,
     /** It did not produce an outcome within the stall timeout after another instance did. */
     STALLED,

@@ -40,7 +40,6 @@ public class RecoveryPoll {
         this.pollId = firstPollId - 1;
     }
 
-    /** Starts the first round. */
     public void begin(EntryId ownLast, Watermark known) {
         newest = ownLast;
         knownAtStart = known;
@@ -82,12 +81,10 @@ public class RecoveryPoll {
         missing = hasReplied.length - 1;
     }
 
-    /** Returns the id of the current round. */
     public long pollId() {
         return pollId;
     }
 
-    /** Returns this node's watermark at the start of the poll. */
     public Watermark knownAtStart() {
         return knownAtStart;
     }

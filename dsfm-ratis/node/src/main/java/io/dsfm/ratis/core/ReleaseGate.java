@@ -306,7 +306,6 @@ public class ReleaseGate {
         return releasedIndex;
     }
 
-    /** Returns the number of outcomes not yet released. */
     public int waiting() {
         return (int) (offeredPosition - releasedPosition);
     }

@@ -38,11 +38,7 @@ public final class Replica implements AutoCloseable {
     private Settings settings = Settings.INITIAL;
     private StateDigests digests = StateDigests.ALL;
 
-    /**
-     * Creates a replica in the initial state.
-     *
-     * @param outputBytesMax the maximum output size for one input
-     */
+    /** Creates a replica in the initial state, which accepts {@code outputBytesMax} of output per input. */
     public Replica(StateMachine machine, int outputBytesMax) {
         this(machine, Versions.ANY, Versions.NONE, outputBytesMax, KeyStorage.HEAP);
     }
@@ -79,12 +75,10 @@ public final class Replica implements AutoCloseable {
         cursor.replay(isReplay);
     }
 
-    /** Replaces the source of other versions. */
     public void versions(Versions others) {
         slot.versions(others);
     }
 
-    /** Sets which periodic state digests are taken. */
     public void digests(StateDigests schedule) {
         digests = schedule;
     }
@@ -256,7 +250,6 @@ public final class Replica implements AutoCloseable {
         inputs.stepClock = nanoClock;
     }
 
-    /** Sets the listener for the calls of the state machine. */
     public void calls(MachineCall.Listener listener) {
         inputs.calls = listener;
     }
@@ -297,7 +290,6 @@ public final class Replica implements AutoCloseable {
         return digests.areSlow();
     }
 
-    /** Writes the whole replicated state. */
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
         writePreamble(out);
@@ -470,7 +462,6 @@ public final class Replica implements AutoCloseable {
         return first == null ? 0 : first.resultIndex();
     }
 
-    /** Returns the size of the table of idempotency keys. */
     public KeyUsage keyUsage() {
         return keys.usage(cursor.timestampNanos());
     }

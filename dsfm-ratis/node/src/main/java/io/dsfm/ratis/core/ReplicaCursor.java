@@ -60,7 +60,6 @@ final class ReplicaCursor implements InputContext {
         return new Response(number, index, sequence, timestampNanos, inputDigest, outputDigest, output);
     }
 
-    /** Moves to the next outcome and returns its position. */
     long nextOutcome() {
         return ++position;
     }

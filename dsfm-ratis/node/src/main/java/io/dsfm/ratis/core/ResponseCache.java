@@ -48,7 +48,6 @@ final class ResponseCache {
         this.undo = undo;
     }
 
-    /** Sets the first request number of a new cache. */
     void startAt(long number) {
         if (nextNumber != 1) {
             throw new IllegalStateException("response cache is not new: nextNumber=" + nextNumber);

@@ -13,7 +13,6 @@ final class SessionList {
     private @Nullable Session newest;
     private int size;
 
-    /** Returns the least recently active session, or null. */
     @Nullable
     Session oldest() {
         return oldest;

@@ -175,11 +175,7 @@ class SessionTable {
         return session;
     }
 
-    /**
-     * Closes a session.
-     *
-     * @param closedMax how many closed sessions to retain
-     */
+    /** Closes a session, and retains at most {@code closedMax} closed ones. */
     void close(Session session, long nowNanos, int closedMax) {
         touch(session, nowNanos, session.lastNumber);
         replaceResponses(session);

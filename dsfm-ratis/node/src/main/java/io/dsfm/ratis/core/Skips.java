@@ -41,11 +41,7 @@ public record Skips(List<Skip> all) {
         all = List.copyOf(all);
     }
 
-    /**
-     * Reads the text that {@link #toString} writes.
-     *
-     * @throws IllegalArgumentException if a line is malformed
-     */
+    /** Reads the text that {@link #toString} writes, or throws {@link IllegalArgumentException}. */
     public static Skips parse(String text) {
         return new Skips(text.lines().map(Skips::parseLine).toList());
     }
