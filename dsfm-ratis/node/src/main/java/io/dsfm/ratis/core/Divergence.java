@@ -35,7 +35,7 @@ public record Divergence(
     public static final int LEADER = -1;
 
     static Divergence of(int firstInstance, Outcome first, int otherInstance, Outcome other) {
-        long sequence = Math.max(sequenceOf(first.response()), sequenceOf(other.response()));
+        long sequence = Math.max(first.sequenceAt(first.position()), other.sequenceAt(other.position()));
         return new Divergence(
                 firstInstance,
                 otherInstance,
@@ -51,10 +51,6 @@ public record Divergence(
         return first == null || other == null || Arrays.equals(first.output(), other.output())
                 ? null
                 : new Outputs(first.output(), other.output());
-    }
-
-    private static long sequenceOf(@Nullable Response response) {
-        return response == null ? 0 : response.sequence();
     }
 
     private static String describe(Outcome first, Outcome other) {

@@ -1,7 +1,5 @@
 package io.dsfm.ratis.core;
 
-import org.jspecify.annotations.Nullable;
-
 /** Selects the instance whose outcome becomes the result. */
 public sealed interface ReleasePolicy {
 
@@ -44,25 +42,17 @@ public sealed interface ReleasePolicy {
         if (text.equals("earliest")) {
             return EARLIEST;
         }
-        int colon = text.indexOf(':');
-        String name = colon < 0 ? text : text.substring(0, colon);
+
+        String refusal = "unknown release policy: found=" + text
+                + ", accepted: earliest, sticky:WINDOW or agree:N with numbers above 0";
         try {
-            if (name.equals("sticky")) {
-                return new Sticky(Integer.parseInt(text.substring(colon + 1)));
-            }
-            if (name.equals("agree")) {
-                return new Agree(Integer.parseInt(text.substring(colon + 1)));
+            if (text.startsWith("sticky:") || text.startsWith("agree:")) {
+                int number = Integer.parseInt(text.substring(text.indexOf(':') + 1));
+                return text.startsWith("sticky:") ? new Sticky(number) : new Agree(number);
             }
         } catch (IllegalArgumentException e) {
-            throw refused(text, e);
+            throw new IllegalArgumentException(refusal, e);
         }
-        throw refused(text, null);
-    }
-
-    private static IllegalArgumentException refused(String text, @Nullable IllegalArgumentException cause) {
-        return new IllegalArgumentException(
-                "unknown release policy: found=" + text
-                        + ", accepted: earliest, sticky:WINDOW or agree:N with numbers above 0",
-                cause);
+        throw new IllegalArgumentException(refusal);
     }
 }

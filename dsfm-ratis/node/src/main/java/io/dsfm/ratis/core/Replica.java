@@ -72,7 +72,7 @@ public final class Replica implements AutoCloseable {
 
     /** Sets {@link InputContext#isReplay} for the entries that follow. It is true until a serving instance clears it. */
     public void replay(boolean isReplay) {
-        cursor.replay(isReplay);
+        cursor.isReplay = isReplay;
     }
 
     public void versions(Versions others) {
@@ -424,7 +424,7 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the earliest deadline of a timer or a background step, or {@link Long#MAX_VALUE} if there is none. */
     public long nextDeadlineNanos() {
-        return Math.min(timers.nextDeadlineNanos(), inputs.nextStepNanos());
+        return Math.min(timers.first().deadlineNanos(), inputs.nextStepNanos());
     }
 
     /** Tells a copy of the machine about lost history, if the machine itself is about to be told. */

@@ -32,7 +32,7 @@ final class ReplicaCursor implements InputContext {
     /** Whether an {@linkplain Eras era} has begun since the last input. The digest at a sequence must not change yet. */
     boolean isEraNew;
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
-    private boolean isReplay = true;
+    boolean isReplay = true;
 
     ReplicaCursor(IntSupplier activeVersion) {
         this.activeVersion = activeVersion;
@@ -129,10 +129,6 @@ final class ReplicaCursor implements InputContext {
     @Override
     public String caller() {
         return caller;
-    }
-
-    void replay(boolean value) {
-        isReplay = value;
     }
 
     @Override

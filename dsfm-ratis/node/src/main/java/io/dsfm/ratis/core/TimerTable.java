@@ -86,11 +86,6 @@ public final class TimerTable implements Output.Timers {
         return timer;
     }
 
-    /** The earliest deadline, or {@link #NO_DEADLINE}. */
-    long nextDeadlineNanos() {
-        return byDeadline.isEmpty() ? NO_DEADLINE : byDeadline.first().deadlineNanos();
-    }
-
     public Timer first() {
         return byDeadline.isEmpty() ? NONE : byDeadline.first();
     }
