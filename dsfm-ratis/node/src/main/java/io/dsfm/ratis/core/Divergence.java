@@ -25,10 +25,8 @@ public record Divergence(
         long number,
         @Nullable Outputs outputs) {
 
-    /** The encoded outputs of the two instances. */
     public record Outputs(byte[] first, byte[] other) {}
 
-    /** Creates a divergence that is not tied to one input. */
     public Divergence(int firstInstance, int otherInstance, long sequence, long index, String description) {
         this(firstInstance, otherInstance, sequence, index, description, 0, 0, null);
     }
@@ -36,9 +34,8 @@ public record Divergence(
     /** Pseudo-instance that stands for the results released by the leader. */
     public static final int LEADER = -1;
 
-    /** Describes how two outcomes differ. */
     static Divergence of(int firstInstance, Outcome first, int otherInstance, Outcome other) {
-        long sequence = Math.max(sequenceOf(first.response()), sequenceOf(other.response()));
+        long sequence = Math.max(first.sequenceAt(first.position()), other.sequenceAt(other.position()));
         return new Divergence(
                 firstInstance,
                 otherInstance,
@@ -54,10 +51,6 @@ public record Divergence(
         return first == null || other == null || Arrays.equals(first.output(), other.output())
                 ? null
                 : new Outputs(first.output(), other.output());
-    }
-
-    private static long sequenceOf(@Nullable Response response) {
-        return response == null ? 0 : response.sequence();
     }
 
     private static String describe(Outcome first, Outcome other) {

@@ -38,11 +38,7 @@ public final class Replica implements AutoCloseable {
     private Settings settings = Settings.INITIAL;
     private StateDigests digests = StateDigests.ALL;
 
-    /**
-     * Creates a replica in the initial state.
-     *
-     * @param outputBytesMax the maximum output size for one input
-     */
+    /** Creates a replica in the initial state, which accepts {@code outputBytesMax} of output per input. */
     public Replica(StateMachine machine, int outputBytesMax) {
         this(machine, Versions.ANY, Versions.NONE, outputBytesMax, KeyStorage.HEAP);
     }
@@ -76,15 +72,13 @@ public final class Replica implements AutoCloseable {
 
     /** Sets {@link InputContext#isReplay} for the entries that follow. It is true until a serving instance clears it. */
     public void replay(boolean isReplay) {
-        cursor.replay(isReplay);
+        cursor.isReplay = isReplay;
     }
 
-    /** Replaces the source of other versions. */
     public void versions(Versions others) {
         slot.versions(others);
     }
 
-    /** Sets which periodic state digests are taken. */
     public void digests(StateDigests schedule) {
         digests = schedule;
     }
@@ -256,7 +250,6 @@ public final class Replica implements AutoCloseable {
         inputs.stepClock = nanoClock;
     }
 
-    /** Sets the listener for the calls of the state machine. */
     public void calls(MachineCall.Listener listener) {
         inputs.calls = listener;
     }
@@ -297,7 +290,6 @@ public final class Replica implements AutoCloseable {
         return digests.areSlow();
     }
 
-    /** Writes the whole replicated state. */
     public void writeSnapshot(OutputStream stream) throws IOException {
         DataOutputStream out = new DataOutputStream(stream);
         writePreamble(out);
@@ -432,7 +424,7 @@ public final class Replica implements AutoCloseable {
 
     /** Returns the earliest deadline of a timer or a background step, or {@link Long#MAX_VALUE} if there is none. */
     public long nextDeadlineNanos() {
-        return Math.min(timers.nextDeadlineNanos(), inputs.nextStepNanos());
+        return Math.min(timers.first().deadlineNanos(), inputs.nextStepNanos());
     }
 
     /** Tells a copy of the machine about lost history, if the machine itself is about to be told. */
@@ -470,7 +462,6 @@ public final class Replica implements AutoCloseable {
         return first == null ? 0 : first.resultIndex();
     }
 
-    /** Returns the size of the table of idempotency keys. */
     public KeyUsage keyUsage() {
         return keys.usage(cursor.timestampNanos());
     }

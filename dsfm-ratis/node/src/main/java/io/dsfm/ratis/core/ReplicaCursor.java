@@ -32,7 +32,7 @@ final class ReplicaCursor implements InputContext {
     /** Whether an {@linkplain Eras era} has begun since the last input. The digest at a sequence must not change yet. */
     boolean isEraNew;
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
-    private boolean isReplay = true;
+    boolean isReplay = true;
 
     ReplicaCursor(IntSupplier activeVersion) {
         this.activeVersion = activeVersion;
@@ -60,7 +60,6 @@ final class ReplicaCursor implements InputContext {
         return new Response(number, index, sequence, timestampNanos, inputDigest, outputDigest, output);
     }
 
-    /** Moves to the next outcome and returns its position. */
     long nextOutcome() {
         return ++position;
     }
@@ -130,10 +129,6 @@ final class ReplicaCursor implements InputContext {
     @Override
     public String caller() {
         return caller;
-    }
-
-    void replay(boolean value) {
-        isReplay = value;
     }
 
     @Override
