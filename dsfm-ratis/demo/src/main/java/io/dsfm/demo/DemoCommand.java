@@ -9,6 +9,7 @@ import io.dsfm.ratis.bench.BenchException;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.OutputFile;
+import io.dsfm.ratis.cli.ShutdownHook;
 import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.cluster.LocalCluster;
 import io.dsfm.ratis.config.NodeConfig.Release;
@@ -53,6 +54,7 @@ import picocli.CommandLine.Spec;
         })
 final class DemoCommand implements Callable<Integer> {
 
+    private static final long CLEANUP_SECONDS = 15;
     /** The variant that the model runs. It is the simplest one, and serves as the specification. */
     private static final String MODEL_VARIANT = "tree";
 
@@ -274,7 +276,7 @@ final class DemoCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
         // The hook must also cover the cleanup: an interrupted JVM exits as soon as the hook is closed.
-        try (ShutdownHook hook = ShutdownHook.install()) {
+        try (ShutdownHook hook = new ShutdownHook(Thread.currentThread()::interrupt, CLEANUP_SECONDS, isClean -> {})) {
             Progress progress = new Progress(Terminal.output(), Terminal.present(), Terminal.coloured());
             try {
                 return run(

@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.dsfm.demo.drill.FaultyEngine;
+import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.service.Service;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -74,11 +75,9 @@ public final class EngineJar {
     }
 
     private static void copy(Path root, String directory, JarOutputStream out) throws IOException {
-        try (Stream<Path> files = Files.walk(root.resolve(directory))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                out.putNextEntry(new JarEntry(root.relativize(file).toString().replace('\\', '/')));
-                Files.copy(file, out);
-            }
+        for (Path file : FileTree.files(root.resolve(directory))) {
+            out.putNextEntry(new JarEntry(root.relativize(file).toString().replace('\\', '/')));
+            Files.copy(file, out);
         }
     }
 }

@@ -5,7 +5,6 @@ import io.dsfm.ratis.directory.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,8 @@ record WorkDirectory(Path directory, boolean temporary) {
         if (keep == null) {
             return new WorkDirectory(Files.createTempDirectory("dsfm-demo-"), true);
         }
-        if (Files.exists(keep) && !(Files.isDirectory(keep) && isEmpty(keep))) {
+        if (Files.exists(keep)
+                && !(Files.isDirectory(keep) && FileTree.list(keep, "*").isEmpty())) {
             throw new IllegalArgumentException(
                     "invalid value: --keep=" + keep + ", accepted: a new or empty directory");
         }
@@ -34,12 +34,6 @@ record WorkDirectory(Path directory, boolean temporary) {
     void discard() throws IOException {
         if (temporary) {
             FileTree.delete(directory);
-        }
-    }
-
-    private static boolean isEmpty(Path directory) throws IOException {
-        try (Stream<Path> paths = Files.list(directory)) {
-            return paths.findAny().isEmpty();
         }
     }
 }

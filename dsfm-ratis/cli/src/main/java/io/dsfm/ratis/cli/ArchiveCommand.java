@@ -58,7 +58,7 @@ final class ArchiveCommand extends SubscriberCommand {
         var policy = new SnapshotArchiver.Policy(interval == null ? usual : interval, retain, rate);
         Archiver archiver = new Archiver(Archive.open(location), group, policy, isSnapshotForced);
         HttpPort port = listen(archiver::metrics, archiver::readiness);
-        GracefulStop shutdown = isOnce ? null : new GracefulStop(archiver::stop, archiver::progress);
+        ShutdownHook shutdown = isOnce ? null : stopOnSignal(archiver::stop, archiver::progress);
         try (port;
                 shutdown) {
             archiver.run(isOnce, isOnce ? group.deadline() : givenDeadline());

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -64,11 +63,8 @@ final class RowSender {
     }
 
     void run(GroupOptions group, ClientOptions session) throws Exception {
-        var ended = new CompletableFuture<Boolean>();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            isStopping = true; // with no row in flight, resuming needs neither the session nor the stream
-            ended.completeOnTimeout(false, DRAIN_SECONDS, TimeUnit.SECONDS).join();
-        }));
+        // With no row in flight, resuming needs neither the session nor the stream.
+        ShutdownHook drain = new ShutdownHook(() -> isStopping = true, DRAIN_SECONDS, isDrained -> {});
         try (GroupClient client = GroupClient.connect(session)) {
             long lastNumber = GroupAnswers.await(client.ready(), group, "no leader opened a session");
             resume(group, session, lastNumber);
@@ -93,7 +89,7 @@ final class RowSender {
             throw new CommandException(
                     FailureReport.exitCode(e.getCause()), e.getCause().getMessage() + RESUME, e);
         } finally {
-            ended.complete(true);
+            drain.close();
         }
     }
 

@@ -31,6 +31,7 @@ import picocli.CommandLine.Option;
  */
 public abstract class SubscriberCommand extends GroupCommand {
 
+    private static final long STOP_SECONDS = 5;
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
     @Option(
@@ -88,5 +89,14 @@ public abstract class SubscriberCommand extends GroupCommand {
         } catch (UncheckedIOException e) {
             throw CommandException.failed("--http: " + e.getMessage(), e);
         }
+    }
+
+    /** Stops gracefully on SIGTERM or SIGINT, and exits with 0. Exiting within a write is safe, so the wait is short. */
+    protected final ShutdownHook stopOnSignal(Runnable stop, Supplier<String> position) {
+        return new ShutdownHook(stop, STOP_SECONDS, isStopped -> {
+            String outcome = isStopped ? "stopped" : "stopped without an answer from the sink";
+            LoggerFactory.getLogger(getClass()).info("{}: {}", outcome, position.get());
+            Runtime.getRuntime().halt(ExitCode.OK.code());
+        });
     }
 }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message on the pipe to or from a client process. The encoding is a four-byte length, followed by the kind's code,
+ * One message on the pipe to or from a client process. The encoding is a four-byte length, followed by the kind, from 1,
  * the number and the payload.
  *
  * @param number a request number or a sequence, depending on the kind
@@ -26,23 +26,17 @@ record Frame(Kind kind, long number, byte[] payload) {
         /**
          * To the client, first: resume at this sequence. The payload is the number of outstanding inputs that follow.
          */
-        RESUME(1),
+        RESUME,
         /** To the client: submit this input under this request number. */
-        SUBMIT(2),
+        SUBMIT,
         /** From the client: it has resumed, and all inputs up to this request number were already executed. */
-        RESUMED(3),
+        RESUMED,
         /** From the client: the result of this request was released. */
-        RELEASED(4),
+        RELEASED,
         /** From the client: the result of this request is final. */
-        SETTLED(5),
+        SETTLED,
         /** From the client: this request failed. The payload is the reason. */
-        FAILED(6);
-
-        private final byte code;
-
-        Kind(int code) {
-            this.code = (byte) code;
-        }
+        FAILED
     }
 
     Frame(Kind kind, long number) {
@@ -52,7 +46,7 @@ record Frame(Kind kind, long number, byte[] payload) {
     byte[] encode() {
         return ByteBuffer.allocate(LENGTH_BYTES + HEADER_BYTES + payload.length)
                 .putInt(HEADER_BYTES + payload.length)
-                .put(kind.code)
+                .put((byte) (kind.ordinal() + 1))
                 .putLong(number)
                 .put(payload)
                 .array();
@@ -79,16 +73,10 @@ record Frame(Kind kind, long number, byte[] payload) {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(rest);
-        Kind kind = kind(in.get());
-        return new Frame(kind, in.getLong(), Arrays.copyOfRange(rest, HEADER_BYTES, rest.length));
-    }
-
-    private static Kind kind(byte code) {
-        for (Kind kind : Kind.values()) {
-            if (kind.code == code) {
-                return kind;
-            }
+        int kind = in.get();
+        if (kind < 1 || kind > Kind.values().length) {
+            throw new IllegalArgumentException("not a frame: kind=" + kind);
         }
-        throw new IllegalArgumentException("not a frame: kind=" + code);
+        return new Frame(Kind.values()[kind - 1], in.getLong(), Arrays.copyOfRange(rest, HEADER_BYTES, rest.length));
     }
 }

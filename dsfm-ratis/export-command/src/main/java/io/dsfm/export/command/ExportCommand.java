@@ -8,7 +8,7 @@ import io.dsfm.export.Exporter;
 import io.dsfm.export.Sink;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
-import io.dsfm.ratis.cli.GracefulStop;
+import io.dsfm.ratis.cli.ShutdownHook;
 import io.dsfm.ratis.cli.SubscriberCommand;
 import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.config.InstanceProfile;
@@ -109,7 +109,7 @@ final class ExportCommand extends SubscriberCommand {
         HttpPort port = listen(
                 () -> ExportPages.metrics(sink.toString(), exporter.status()),
                 () -> ExportPages.readiness(exporter.status()));
-        GracefulStop shutdown = new GracefulStop(
+        ShutdownHook shutdown = stopOnSignal(
                 exporter::stop, () -> "sequence=" + exporter.status().sequence());
         try (port;
                 events;

@@ -1,9 +1,6 @@
 package io.dsfm.ratis.core;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * An idempotency key together with its caller, as the log stores it: the first 16 bytes of the SHA-256 of both. The
@@ -16,13 +13,7 @@ public record RequestKey(long high, long low) {
 
     /** Hashes the key, a zero byte and the caller's name. A key contains no zero byte, so the encoding is unambiguous. */
     public static RequestKey of(String caller, String key) {
-        try {
-            byte[] text = (key + '\0' + caller).getBytes(StandardCharsets.UTF_8);
-            ByteBuffer hash =
-                    ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text));
-            return new RequestKey(hash.getLong(), hash.getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        ByteBuffer hash = Sha256.of(key + '\0' + caller);
+        return new RequestKey(hash.getLong(), hash.getLong());
     }
 }

@@ -1,10 +1,7 @@
 package io.dsfm.ratis.node.membership;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.dsfm.ratis.config.NodeConfig;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.dsfm.ratis.core.Sha256;
 import java.util.HexFormat;
 import java.util.List;
 
@@ -23,12 +20,6 @@ public final class MembersDigest {
             String role = member.role() == NodeConfig.Role.VOTER ? "" : " " + member.role();
             text.append(member.node() + " " + member.raftAddress() + " " + member.clientAddress() + role + "\n");
         }
-        try {
-            byte[] digest =
-                    MessageDigest.getInstance("SHA-256").digest(text.toString().getBytes(UTF_8));
-            return HexFormat.of().formatHex(digest);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(text.toString()).array());
     }
 }

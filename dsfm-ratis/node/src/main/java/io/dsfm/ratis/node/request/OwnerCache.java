@@ -1,10 +1,8 @@
 package io.dsfm.ratis.node.request;
 
 import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.Sha256;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -30,19 +28,10 @@ final class OwnerCache {
             if (known.size() >= KEPT_MAX) {
                 known.clear();
             }
-            owner = digest(name);
+            ByteBuffer hash = Sha256.of(name);
+            owner = new Owner(hash.getLong(), hash.getLong());
             known.put(name, owner);
         }
         return owner;
-    }
-
-    private static Owner digest(String name) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-            ByteBuffer first = ByteBuffer.wrap(digest);
-            return new Owner(first.getLong(), first.getLong());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
     }
 }
