@@ -63,7 +63,8 @@ final class ErasureIT {
                 System.out.println("erased after " + (System.nanoTime() - deletedNanos) / 1_000_000 + " ms");
                 assertThat(project.shell("./dsfm status --deadline 2m --config n1.yaml")
                                 .finish())
-                        .containsPattern("oldest data: archive none, log .*, results none, set-aside none, snapshots \\d");
+                        .containsPattern(
+                                "oldest data: archive none, log .*, results none, set-aside none, snapshots \\d");
             }
             project.close();
             project.start(1);

@@ -99,7 +99,7 @@ final class GroupNode implements AutoCloseable {
             default -> new Alternation(List.of(session, apiPort));
         };
         readPhases = options.hasReadPhases() ? new ReadPhases(paths, rpc, others, this::setClosed) : null;
-        admin = new AdminClient(transport, tunnels.eventLoop(), member(self).clientAddress());
+        admin = new AdminClient(transport, member(self).clientAddress());
         requests = new RequestHandler(self, readPhases == null ? paths : readPhases, options, out, System::nanoTime);
     }
 

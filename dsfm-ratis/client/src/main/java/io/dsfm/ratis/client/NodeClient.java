@@ -32,7 +32,7 @@ import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionTried;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.tls.ClientTls;
-import io.dsfm.ratis.wire.SocketTransport;
+import io.dsfm.ratis.wire.Transport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
@@ -68,8 +68,9 @@ public final class NodeClient implements AutoCloseable {
     private final Routes routes;
     private final @Nullable ClientTls tls;
     private final Duration timeout;
-    private final EventLoopGroup eventLoops = SocketTransport.INSTANCE.eventLoops(1, "dsfm-node-client");
-    private final EventLoop eventLoop = eventLoops.next();
+    private final Transport transport;
+    private final EventLoopGroup eventLoops;
+    private final EventLoop eventLoop;
     private final CompletableFuture<Welcome> welcomed = new CompletableFuture<>();
     /** Requests in flight, by correlation id. Confined to the event loop, like the fields below. */
     private final Map<Long, CompletableFuture<NodeFrame>> inFlight = new HashMap<>();
@@ -79,7 +80,10 @@ public final class NodeClient implements AutoCloseable {
     private volatile @Nullable NodeLink link;
     private long lastCorrelationId;
 
-    NodeClient(Route route, Routes routes, @Nullable ClientTls tls, Duration timeout) {
+    NodeClient(Transport transport, Route route, Routes routes, @Nullable ClientTls tls, Duration timeout) {
+        this.transport = transport;
+        eventLoops = transport.eventLoops(1, "dsfm-node-client");
+        eventLoop = eventLoops.next();
         this.tls = tls;
         this.route = route;
         this.routes = routes;
@@ -110,8 +114,8 @@ public final class NodeClient implements AutoCloseable {
      */
     @Nullable
     String tryOpen(String group, Duration wait, boolean hasAlternative) {
-        eventLoop.execute(() -> link = new NodeLink(
-                SocketTransport.INSTANCE, eventLoop, route, routes, group, tls, new Listener(), ClientClock.nanos()));
+        eventLoop.execute(() -> link =
+                new NodeLink(transport, eventLoop, route, routes, group, tls, new Listener(), ClientClock.nanos()));
         if (hasAlternative) {
             eventLoop.schedule(this::abandonSlowRoute, wait.toNanos() / 2, TimeUnit.NANOSECONDS);
         }

@@ -4,6 +4,8 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.Member;
 import io.dsfm.ratis.proto.Welcome;
 import io.dsfm.ratis.tls.ClientTls;
+import io.dsfm.ratis.wire.SocketTransport;
+import io.dsfm.ratis.wire.Transport;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -60,6 +62,11 @@ public final class NodeConnector {
      * @throws RefusedException if the node is unreachable or rejects the client
      */
     public NodeClient connect(HostPort address, Duration timeout) {
+        return connect(SocketTransport.INSTANCE, address, timeout);
+    }
+
+    /** Like {@link #connect(HostPort, Duration)}, over another transport. */
+    public NodeClient connect(Transport transport, HostPort address, Duration timeout) {
         long endNanos = ClientClock.nanos() + timeout.toNanos();
         Set<Route.Way> tried = new HashSet<>();
         Map<String, String> failures = new LinkedHashMap<>();
@@ -67,7 +74,7 @@ public final class NodeConnector {
         while (!left.isEmpty()) {
             Route route = left.get(0);
             Duration remaining = Duration.ofNanos(Math.max(0, endNanos - ClientClock.nanos()));
-            NodeClient client = new NodeClient(route, routes, tls, timeout);
+            NodeClient client = new NodeClient(transport, route, routes, tls, timeout);
             String failure = client.tryOpen(group, remaining, left.size() > 1);
             if (failure == null) {
                 rememberAlias(address, client.welcome());

@@ -1,15 +1,14 @@
 package io.dsfm.demo.drill;
 
-import io.dsfm.sample.matching.MatchingApplication;
+import io.dsfm.sample.matching.MatchingProvider;
 import io.dsfm.sample.matching.ladder.LadderProvider;
 import io.dsfm.sample.matching.tree.TreeProvider;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
-import io.dsfm.statemachine.TextFormat;
 import java.util.Map;
 
 /** The variants of the application {@value #APPLICATION}. */
-public abstract class DrillProvider implements StateMachineProvider {
+public abstract class DrillProvider implements MatchingProvider {
 
     /** The matching engine under a different application name. */
     public static final String APPLICATION = "matching-drill";
@@ -73,17 +72,7 @@ public abstract class DrillProvider implements StateMachineProvider {
     }
 
     @Override
-    public int specificationVersion() {
-        return engine.specificationVersion();
-    }
-
-    @Override
     public StateMachine create() {
         return engine.create();
-    }
-
-    @Override
-    public TextFormat textFormat() {
-        return MatchingApplication.TEXT_FORMAT;
     }
 }

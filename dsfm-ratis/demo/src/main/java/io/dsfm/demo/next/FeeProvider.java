@@ -2,9 +2,9 @@ package io.dsfm.demo.next;
 
 import io.dsfm.demo.drill.FaultyEngine;
 import io.dsfm.sample.matching.MatchingApplication;
+import io.dsfm.sample.matching.MatchingProvider;
 import io.dsfm.sample.matching.tree.TreeProvider;
 import io.dsfm.statemachine.StateMachine;
-import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference;
 import io.dsfm.statemachine.VersionDifference.Event;
@@ -13,7 +13,7 @@ import io.dsfm.statemachine.VersionDifference.Intent;
 import java.util.List;
 
 /** A build of the matching engine's next version. */
-public abstract class FeeProvider implements StateMachineProvider {
+public abstract class FeeProvider implements MatchingProvider {
 
     /** The specification version that introduces fees. */
     public static final int VERSION = MatchingApplication.SPECIFICATION_VERSION + 1;
@@ -32,11 +32,6 @@ public abstract class FeeProvider implements StateMachineProvider {
         public StateMachine create() {
             return new FeeEngine(new TreeProvider().create());
         }
-    }
-
-    @Override
-    public String application() {
-        return MatchingApplication.NAME;
     }
 
     @Override
