@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.system.Workspace.Program;
@@ -33,7 +34,29 @@ final class HistoryIT {
     private static final String DEBIT = "add(request.getFrom(), -request.getCents())";
     private static final String WRONG_DEBIT =
             "add(request.getFrom(), request.getCents() == 7 ? -8 : -request.getCents())";
-    private static final String MIGRATION = "@Migration public void migrate(int from) { add(1, 1000); } public Ledger(";
+    private static final String MIGRATION = """
+            @Migration public void migrate(int from) {
+                add(1, 1000);
+                for (long i = 0; i < 200; i++) fees.put(new Pair<>("old", i), Account.getDefaultInstance());
+            }
+            public Ledger(""";
+    private static final String FEES = """
+            private final Table<Pair<String, Long>, Account> fees;
+            private final java.util.List<Index<Long, ?, Account>> indexes;
+            public Ledger(State state) {
+                fees = state.table("fees", Keys.tuple(Keys.STRING, Keys.LONG), Account.getDefaultInstance());
+                indexes = java.util.List.of();
+            """;
+    private static final String OPEN = """
+            public Account open(OpenRequest request, Context context) {
+                if (request.getCents() == 666 && accounts.delete(request.getId())) return Account.getDefaultInstance();
+                if (request.getCents() == 555) {
+                    long fee = 1;
+                    indexes.forEach(index -> index.find(fee).iterator().hasNext());
+                    fees.put(new Pair<>("ann lee", request.getId()), Account.newBuilder().setCents(fee).build());
+                    context.schedule(Duration.ofDays(1), TransferRequest.newBuilder().setCents(fee).build());
+                }
+            """;
 
     private static Workspace workspace;
     private static Instant beforeBug;
@@ -54,6 +77,17 @@ final class HistoryIT {
                 "timers.jar",
                 3,
                 code -> code.replace("public Ledger(", MIGRATION).replace("long timer =", twice));
+        build(jars, "migration.jar", 2, code -> code.replace("public Ledger(", MIGRATION.replace("1000", "999")));
+        build(jars, "third.jar", 3, code -> code);
+        String index = "fees.index(\"a\", Keys.LONG, Account::getCents)";
+        build(
+                jars,
+                "fee-bug.jar",
+                4,
+                code -> code.replace("List.of(", "List.of(" + index).replace("fee = 1", "fee = 2"));
+        String indexes =
+                index + ", fees.index(\"b\", Keys.LONG, Account::getId), fees.index(\"c\", Keys.LONG, Account::getId)";
+        build(jars, "fee-fix.jar", 5, code -> code.replace("List.of(", "List.of(" + indexes));
         String address = "127.0.0.1:" + Workspace.freePort();
         workspace.write("n1.yaml", """
                 group: ledger
@@ -80,9 +114,16 @@ final class HistoryIT {
                 client.submit(new Envelope("TransferLater", HexFormat.of().parseHex("0a060801100418031001")).encode())
                         .get();
                 start("tail --from 10 --count 1 --deadline 2m --config n1.yaml").finish();
-                start("deploy second.jar --activate --no-shadow --max-pause 1m --deadline 2m --config n1.yaml")
-                        .finish();
+                deploy("second.jar");
+                deploy("third.jar");
                 call(client, "Transfer", 1, 2, 10); // 11
+                deploy("fee-bug.jar"); // 12 fills its index
+                start("tail --from 12 --count 1 --deadline 2m --config n1.yaml").finish();
+                for (int i = 0; i < 2; i++) { // 13, and its repetition
+                    client.submit(LedgerLoad.request("Open", 5, 555), SubmitOptions.DEFAULT.withIdempotencyKey("k"))
+                            .get();
+                }
+                deploy("fee-fix.jar");
                 start("backup b --oldest --deadline 2m --config n1.yaml").finish();
             }
             node.process().destroy();
@@ -114,7 +155,8 @@ final class HistoryIT {
 
     @Test
     void impactFollowsAnUpgradeAndOmitsARowThatConverged() throws Exception {
-        assertThat(impact("fixed.jar --from 5")).containsExactly("call 5", "call 7", "call 11", "row 1: 1079 1080");
+        assertThat(impact("fixed.jar --from 5 --until 11"))
+                .containsExactly("call 5", "call 7", "call 11", "row 1: 1079 1080");
     }
 
     @Test
@@ -126,6 +168,36 @@ final class HistoryIT {
     void aHigherVersionMigratesOnceAndFiresItsOwnTimers() throws Exception {
         assertThat(impact("timers.jar --from 9"))
                 .containsExactly("call 9", "timer 10", "call 11", "row 1: 1079 1076", "row 4: 103 106");
+    }
+
+    @Test
+    void aFixedMigrationReplacesTheOneAtItsTime() throws Exception {
+        String time = json("history accounts 1 --in b").get(3).get("time").asText();
+
+        assertThat(impact("migration.jar --from " + time)).containsExactly("call 11", "row 1: 1079 1078");
+    }
+
+    @Test
+    void aDeployedFixFillsItsIndexesAndFindsAWrongPendingTimer() throws Exception {
+        assertThat(impact("fee-fix.jar --from 12"))
+                .containsExactly("row 2:  1", "row 2: 2 ", "row [\"ann lee\",5]: 2 1");
+    }
+
+    @Test
+    void aRepeatedCallChangesARowOfATupleKeyOnce() throws Exception {
+        assertThat(json("history fees '[\"ann lee\", 5]' --in b"))
+                .map(each -> each.get("sequence").asInt())
+                .containsExactly(13);
+    }
+
+    @Test
+    void mistakesAreRefusedBeforeTheReplay() throws Exception {
+        assertThat(refusal("history acounts 1 --in b"))
+                .contains("no such table", "accounts")
+                .doesNotContain("replaying");
+        assertThat(refusal("impact --with n1.yaml --in b"))
+                .contains("not a jar")
+                .doesNotContain("replaying");
     }
 
     @Test
@@ -153,11 +225,24 @@ final class HistoryIT {
     }
 
     private static void build(LedgerJars jars, String name, int version, UnaryOperator<String> edit) throws Exception {
-        String open = "public Account open(OpenRequest request) {";
-        String close =
-                "if (request.getCents() == 666 && accounts.delete(request.getId())) return Account.getDefaultInstance();";
-        Path jar = jars.edited(version, proto -> proto, code -> edit.apply(code).replace(open, open + close));
+        Path jar = jars.edited(
+                version,
+                proto -> proto,
+                code -> edit.apply(code.replace("public Ledger(State state) {", FEES)
+                        .replace("public Account open(OpenRequest request) {", OPEN)));
         Files.move(jar, workspace.directory().resolve(name));
+    }
+
+    private static void deploy(String jar) throws Exception {
+        start("deploy " + jar + " --activate --no-shadow --max-pause 1m --deadline 2m --config n1.yaml")
+                .finish();
+    }
+
+    private static String refusal(String arguments) throws Exception {
+        try (Program program = start(arguments)) {
+            assertThat(program.process().waitFor()).isEqualTo(2);
+            return program.output();
+        }
     }
 
     private static Result call(GroupClient client, String method, long... values) {

@@ -4,8 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.ratis.config.EncodedText;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.node.tables.LiveRows;
+import io.dsfm.ratis.node.upgrade.version.Machines;
 import io.dsfm.ratis.replay.ReplayedInput;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.StateMachineProvider;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,19 +36,30 @@ final class HistoryCommand extends PastCommand {
     private long changes;
 
     @Override
-    void onState(boolean isBeforeInput) {
+    void prepare() {
+        EncodedText.requireWhole(text);
+        Set<String> declared = new TreeSet<>();
+        for (StateMachineProvider build : replay.builds) {
+            StateMachine machine = build.create();
+            declared.addAll(LiveRows.of(null, machine, build).tables.keySet());
+            Machines.close(machine);
+            if (declared.contains(table)) {
+                return;
+            }
+        }
+        throw usageError(
+                declared.isEmpty()
+                        ? "the application has no tables; 'dsfm tail --requests' shows its inputs"
+                        : "no such table: table=" + table + ", accepted: " + declared);
+    }
+
+    @Override
+    void onState(boolean isBeforeChange) {
         if (rows == known) {
             return;
         }
-        if (rows.format() == null) {
-            throw usageError(
-                    "the application is not a service, so it has no tables; 'dsfm tail --requests' shows its inputs");
-        }
         if (rows.tables.containsKey(table)) {
-            EncodedText.requireWhole(text);
             key = rows.format().parseKey(rows.tables.get(table).getKeyType(), text, false);
-        } else if (known == null) {
-            printError("note: the first version has no table '" + table + "', only " + rows.tables.keySet());
         }
         compare(() -> known == null
                 ? event("snapshot", "", "the oldest snapshot")
@@ -69,9 +85,6 @@ final class HistoryCommand extends PastCommand {
 
     @Override
     String finish() {
-        if (key == null) {
-            throw usageError("no such table: table=" + table + ", accepted: " + rows.tables.keySet());
-        }
         return "changes=" + changes;
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.TimerTable;
 import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.node.tables.FrozenTables;
 import io.dsfm.ratis.node.tables.LiveRows;
 import io.dsfm.ratis.node.upgrade.version.OutputParts;
 import io.dsfm.ratis.node.upgrade.version.OutputText;
@@ -13,11 +14,16 @@ import io.dsfm.ratis.replay.Fork;
 import io.dsfm.ratis.replay.ReplayedInput;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,6 +47,8 @@ final class ImpactCommand extends PastCommand {
     /** The fixed build replaces the group's versions up to this one. */
     private int replacedVersion;
 
+    private int groupVersion;
+
     /** The group's earliest timer before the current input. */
     private TimerTable.Timer nextTimer;
 
@@ -57,13 +65,17 @@ final class ImpactCommand extends PastCommand {
     }
 
     @Override
-    void onState(boolean isBeforeInput) {
+    void prepare() {
         try {
-            fixed = fixed == null ? VariantJar.open(jar, replay.build().application(), source.variant) : fixed;
+            fixed = VariantJar.open(jar, replay.build().application(), source.variant);
         } catch (IOException e) {
             throw usageError("--with: " + e.getMessage(), e);
         }
-        if (!isBeforeInput) {
+    }
+
+    @Override
+    void onState(boolean isBeforeChange) {
+        if (!isBeforeChange) {
             nextTimer = replica.nextTimer();
         } else if (isInRange()) {
             advance();
@@ -75,7 +87,12 @@ final class ImpactCommand extends PastCommand {
         if (fork.build() == null) {
             fork.start(replica, nextTimer);
             replacedVersion = Math.max(fixed.specificationVersion(), replica.version());
+        } else if (replica.version() != groupVersion && replica.version() <= replacedVersion) {
+            printError(
+                    "note: the group runs version " + replica.version() + " at sequence " + replica.sequence()
+                            + ", and the fixed build skips that migration; if that version's handlers have the bug, start there");
         }
+        groupVersion = replica.version();
         if (replica.version() <= replacedVersion) {
             fork.use(fixed, fixed.specificationVersion());
         } else if (fork.use(replay.build(), replica.version())) {
@@ -100,13 +117,21 @@ final class ImpactCommand extends PastCommand {
     }
 
     private void compare(Supplier<ObjectNode> cause, byte @Nullable [] actual, byte @Nullable [] other) {
-        if (Arrays.equals(actual, other) || parts(actual).equals(parts(other))) {
+        if (Arrays.equals(actual, other) || comparable(actual).equals(comparable(other))) {
             return;
         }
         differentOutputs++;
         ObjectNode event = cause.get();
         String sides = side(event, "actual", actual, replay.build()) + side(event, "fixed", other, fork.build());
         print(event, () -> heading(event) + sides);
+    }
+
+    /** A service numbers its timers, so one extra timer would make every later call that sets one differ. */
+    private Given comparable(byte @Nullable [] output) {
+        Given given = parts(output);
+        var timers =
+                given.timers().stream().map(timer -> new TimerChange(0, timer.isScheduled(), timer.deadlineNanos()));
+        return rows.format() == null ? given : new Given(given.reply(), given.events(), timers.toList());
     }
 
     private static Given parts(byte @Nullable [] output) {
@@ -126,31 +151,58 @@ final class ImpactCommand extends PastCommand {
             return "the application has no tables to compare; different outputs=" + differentOutputs;
         }
         LiveRows others = fork.rows();
+        rows.addTimerTables();
+        others.addTimerTables();
         var tables = new TreeMap<>(others.tables);
         tables.putAll(rows.tables);
         tables.values().removeIf(table -> table.getRowType().equals("dsfm.IndexEntry"));
         tables.forEach((name, table) -> {
-            rows.forEach(name, (key, row) -> compareRow(table, key, row, others.get(name, key)));
+            if (name.startsWith(FrozenTables.TIMER_PREFIX)) {
+                compareTimers(table);
+                return;
+            }
+            forEachChanged(name, rows, others, (key, row) -> printRow(table, key, row, others.get(name, key)));
             others.forEach(name, (key, row) -> {
                 if (rows.get(name, key) == null) {
-                    compareRow(table, key, null, row);
+                    printRow(table, key, null, row);
                 }
             });
         });
         return "different outputs=" + differentOutputs + ", different rows=" + differentRows;
     }
 
-    private void compareRow(TableInfo table, byte[] key, byte @Nullable [] actual, byte @Nullable [] other) {
-        if (!Arrays.equals(actual, other)) {
-            differentRows++;
-            String name = table.getName();
-            String shown = rows.format().key(table.getKeyType(), key);
-            RowChange change =
-                    new RowChange(rows.json(name, actual), fork.rows().json(name, other));
-            ObjectNode row = object("row").put("table", name).putRawValue("key", new RawValue(shown));
-            print(
-                    change.addTo(row, "actual", "fixed"),
-                    () -> name + " " + shown + "  (actual -> fixed)" + change.text());
-        }
+    /** Matches pending timers by their messages, since their ids may have shifted. */
+    private void compareTimers(TableInfo table) {
+        String name = table.getName();
+        Map<ByteBuffer, Integer> surplus = new HashMap<>();
+        forEachChanged(
+                name, rows, fork.rows(), (id, message) -> surplus.merge(ByteBuffer.wrap(message), 1, Integer::sum));
+        forEachChanged(name, fork.rows(), rows, (id, message) -> {
+            if (surplus.merge(ByteBuffer.wrap(message), -1, Integer::sum) < 0) {
+                printRow(table, id, null, message);
+            }
+        });
+        forEachChanged(name, rows, fork.rows(), (id, message) -> {
+            if (surplus.merge(ByteBuffer.wrap(message), -1, Integer::sum) >= 0) {
+                printRow(table, id, message, null);
+            }
+        });
+    }
+
+    private static void forEachChanged(String table, LiveRows side, LiveRows other, BiConsumer<byte[], byte[]> reader) {
+        side.forEach(table, (key, row) -> {
+            if (!Arrays.equals(row, other.get(table, key))) {
+                reader.accept(key, row);
+            }
+        });
+    }
+
+    private void printRow(TableInfo table, byte[] key, byte @Nullable [] actual, byte @Nullable [] other) {
+        differentRows++;
+        String name = table.getName();
+        String shown = rows.format().key(table.getKeyType(), key);
+        RowChange change = new RowChange(rows.json(name, actual), fork.rows().json(name, other));
+        ObjectNode row = object("row").put("table", name).putRawValue("key", new RawValue(shown));
+        print(change.addTo(row, "actual", "fixed"), () -> name + " " + shown + "  (actual -> fixed)" + change.text());
     }
 }

@@ -56,8 +56,11 @@ abstract class PastCommand extends DsfmCommand implements MachineCall.Listener {
     Replica replica;
     LiveRows rows;
 
+    /** Checks the arguments before any state is read. */
+    abstract void prepare();
+
     /** Called before each entry, input and migration, and at the end. */
-    abstract void onState(boolean isBeforeInput);
+    abstract void onState(boolean isBeforeChange);
 
     abstract void onOutcome(ReplayedInput input, Outcome outcome);
 
@@ -74,6 +77,7 @@ abstract class PastCommand extends DsfmCommand implements MachineCall.Listener {
                 HistoryReplay opened = source.replay(history)) {
             replay = opened;
             replica = opened.replica;
+            prepare();
             replica.calls(this);
             Runnable onEntry = () -> {
                 progress.show(() -> "replayed to " + replay.position());
@@ -113,7 +117,7 @@ abstract class PastCommand extends DsfmCommand implements MachineCall.Listener {
     public final void onEnter(MachineCall.Kind kind) {
         rows = LiveRows.of(rows, replica.machine(), replay.build());
         rows.beforeTimer();
-        onState(kind == MachineCall.Kind.INPUT || kind == MachineCall.Kind.TIMER);
+        onState(kind != MachineCall.Kind.CALL);
     }
 
     static ObjectNode object(String kind) {

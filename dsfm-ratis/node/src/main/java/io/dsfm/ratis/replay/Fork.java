@@ -36,8 +36,9 @@ public final class Fork implements AutoCloseable {
     private LiveRows rows;
     private int version;
     private long nowNanos;
+    private boolean mayHaveWork;
 
-    /** Starts while the replica is about to execute an input, which may be a timer that it has already removed. */
+    /** Starts while the replica is about to execute a migration or an input, such as a timer that it has already removed. */
     public void start(Replica replica, Timer next) {
         actual = replica;
         version = actual.version();
@@ -69,15 +70,19 @@ public final class Fork implements AutoCloseable {
         build = next;
         version = nextVersion;
         rows = LiveRows.of(null, machine, build);
-        while (machine.hasBackgroundWork() && !actual.machine().hasBackgroundWork()) { // the log has no steps for it
-            step();
-        }
+        mayHaveWork = true;
         return true;
     }
 
     /** Reaches the replica's time, firing the due timers that the group lacks because they precede its next one. */
     public void advance(Timer next, BiConsumer<Long, byte[]> outputs) {
         actual.announceEra(machine);
+        if (mayHaveWork && !actual.machine().hasBackgroundWork()) { // the log has no more steps
+            while (machine.hasBackgroundWork()) {
+                step();
+            }
+            mayHaveWork = false;
+        }
         while (timers.first().deadlineNanos() < next.deadlineNanos()) {
             long dueNanos = Math.max(timers.first().deadlineNanos(), nowNanos + TIMER_NANOS);
             if (dueNanos > actual.timestampNanos()) {

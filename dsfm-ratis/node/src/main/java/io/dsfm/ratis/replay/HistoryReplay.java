@@ -30,6 +30,7 @@ public final class HistoryReplay implements AutoCloseable {
     public static final int OUTPUT_BYTES_MAX = 16 << 20;
 
     public final Replica replica;
+    public final List<StateMachineProvider> builds;
     private final StoredHistory history;
     private final ProviderVersions versions;
     private final boolean includesUncommitted;
@@ -39,6 +40,7 @@ public final class HistoryReplay implements AutoCloseable {
     /** Throws {@link VersionException}, as {@link #run} does, if a version has no build. */
     public HistoryReplay(StoredHistory history, List<StateMachineProvider> builds, boolean includesUncommitted) {
         this.history = history;
+        this.builds = builds;
         this.includesUncommitted = includesUncommitted;
         versions = new ProviderVersions(builds);
         replica = versions.replica(history.identity().specificationVersion(), OUTPUT_BYTES_MAX, new KeyFile());

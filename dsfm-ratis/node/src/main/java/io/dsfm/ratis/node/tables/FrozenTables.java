@@ -27,7 +27,7 @@ public record FrozenTables(TablePage origin, long[] timers, RowSource rows) {
     static final Comparator<ByteString> KEY_ORDER = ByteString.unsignedLexicographicalComparator();
 
     /** The service keeps the messages of timers in one table for each type, and the replica keeps their deadlines. */
-    static final String TIMER_PREFIX = "$timer:";
+    public static final String TIMER_PREFIX = "$timer:";
 
     private static final int TIMER_KEY_BYTES = 2 * Long.BYTES;
     private static final int PAGE_ROWS_MAX = 2_000;

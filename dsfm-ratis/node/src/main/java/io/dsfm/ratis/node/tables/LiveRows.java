@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class LiveRows implements Function<Object[], Object> {
     private static final int CATALOG = 2;
 
+    private static final int ROW_COUNTS = 3;
     private static final int STORE = 5;
     private static final int PAGE_ROWS = 256;
 
@@ -85,6 +86,18 @@ public final class LiveRows implements Function<Object[], Object> {
             timer = () -> " " + type + " " + format.row(type, message);
         }
         return result;
+    }
+
+    /** Adds the tables with the messages of the timers that are pending now. */
+    public void addTimerTables() {
+        List<?> parts = (List<?>) JarMachine.transferable(machine).state();
+        for (String name : ((Map<String, Long>) parts.get(ROW_COUNTS)).keySet()) {
+            if (name.startsWith(FrozenTables.TIMER_PREFIX)) {
+                var table = TableInfo.newBuilder().setName(name).setKeyType("long");
+                String type = name.substring(FrozenTables.TIMER_PREFIX.length());
+                tables.put(name, table.setRowType(type).build());
+            }
+        }
     }
 
     public void beforeTimer() {
