@@ -16,7 +16,6 @@ import io.dsfm.ratis.replay.Replay;
 import io.dsfm.ratis.replay.ReplayEnd;
 import io.dsfm.ratis.replay.ReplayListener;
 import io.dsfm.ratis.replay.ReplayRange;
-import io.dsfm.ratis.replay.ReplayStart;
 import io.dsfm.ratis.replay.VersionReplay;
 import io.dsfm.ratis.replay.stored.StoredData;
 import io.dsfm.statemachine.StateMachineProvider;
@@ -120,10 +119,8 @@ final class ReplayCommand extends DsfmCommand {
         ReplayRange range = range();
         NodeConfig config = overrides.readIfGiven(source.configFile);
         Path directory = config == null ? source.directory : config.dataDirectory();
-        OutputTarget target = results == null || results.equals("-")
-                ? null
-                : openResults(() -> OutputTarget.of(PathText.onCommandLine(results)));
-        boolean writesToStandardOutput = target == null ? results != null : target.isStandardOutput();
+        OutputTarget target = results == null ? null : openResults(this::target);
+        boolean writesToStandardOutput = target != null && target.isStandardOutput();
         PrintWriter out = writesToStandardOutput ? new PrintWriter(Writer.nullWriter()) : out();
         PrintWriter err = err();
         try (StoredData data = StoredData.open(directory)) {
@@ -159,14 +156,8 @@ final class ReplayCommand extends DsfmCommand {
 
     /** An existing file of results is replaced only if the replay succeeds. */
     private ReplayEnd run(Replay replay, @Nullable OutputTarget target) throws Exception {
-        if (results == null) {
-            return replay.run();
-        }
         if (target == null) {
-            OutputStream bytes = StandardOutput.bytes();
-            ReplayEnd end = replay.run(outcome -> write(outcome, bytes));
-            bytes.flush();
-            return end;
+            return replay.run();
         }
         try (OutputFile file = openResults(() -> OutputFile.open(target))) {
             ReplayEnd end = replay.run(outcome -> write(outcome, file.out()));
@@ -189,6 +180,11 @@ final class ReplayCommand extends DsfmCommand {
         } catch (IOException | InvalidPathException e) {
             throw CommandException.failed("--results cannot be written: file=" + results + ", " + e, e);
         }
+    }
+
+    private OutputTarget target() throws IOException {
+        Path path = PathText.onCommandLine(results);
+        return results.equals("-") ? new OutputTarget(OutputTarget.Kind.STANDARD_OUTPUT, path) : OutputTarget.of(path);
     }
 
     private ReplayRange range() {
@@ -248,7 +244,7 @@ final class ReplayCommand extends DsfmCommand {
         if (results != null) {
             throw usageError("--results cannot be used when comparing two versions");
         }
-        VersionComparison found = VersionReplay.run(data, versions, range, outputBytes, new Notes(err()))
+        VersionComparison found = VersionReplay.run(data, versions, range, outputBytes, this::printError)
                 .report();
         if (json) {
             out.println(MessageJson.of(found));
@@ -281,21 +277,6 @@ final class ReplayCommand extends DsfmCommand {
                 throw new TypeConversionException("found '" + value + "'; accepted: a sequence from 1, or 'first'");
             }
             return Long.parseLong(value);
-        }
-    }
-
-    /** Prints only the notes and the start of a replay, for version comparisons, which report their findings at the end. */
-    private record Notes(PrintWriter err) implements ReplayListener {
-
-        @Override
-        public void onNote(String note) {
-            err.println("note: " + note);
-        }
-
-        @Override
-        public void onStart(ReplayStart start) {
-            err.println("starts after sequence " + start.sequence() + ", runs to index "
-                    + start.survey().lastIndex());
         }
     }
 }

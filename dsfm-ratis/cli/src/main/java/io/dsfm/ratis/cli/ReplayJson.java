@@ -21,6 +21,7 @@ import java.util.Locale;
  */
 record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implements ReplayListener {
     private static final HexFormat HEX = HexFormat.of();
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     @Override
     public void onNote(String note) {
@@ -29,7 +30,7 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
 
     @Override
     public void onStart(ReplayStart start) {
-        ObjectNode node = object().put("sequence", start.sequence()).put("index", start.index());
+        ObjectNode node = NODES.objectNode().put("sequence", start.sequence()).put("index", start.index());
         node.put("digest", HEX.toHexDigits(start.digest()));
         var snapshot = start.snapshot();
         node.put("snapshot", snapshot == null ? null : snapshot.file().toString());
@@ -56,14 +57,15 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
     }
 
     private static ObjectNode point(DigestPoint point) {
-        return object().put("sequence", point.sequence())
+        return NODES.objectNode()
+                .put("sequence", point.sequence())
                 .put("index", point.index())
                 .put("timestampNanos", point.timestampNanos())
                 .put("digest", HEX.toHexDigits(point.digest()));
     }
 
     private ObjectNode difference(Difference difference) {
-        ObjectNode node = object().put("sequence", difference.sequence());
+        ObjectNode node = NODES.objectNode().put("sequence", difference.sequence());
         if (difference instanceof Difference.FromReleased released) {
             return node.put("what", "released")
                     .put("agreedSequence", released.agreedSequence())
@@ -90,7 +92,7 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
     }
 
     private ObjectNode side(Difference.Side side) {
-        ObjectNode node = object().put("variant", side.variant());
+        ObjectNode node = NODES.objectNode().put("variant", side.variant());
         if (side.thrown() != null) {
             return node.put("thrown", side.thrown());
         }
@@ -102,10 +104,6 @@ record ReplayJson(PrintWriter out, PrintWriter err, TextFormat format) implement
     }
 
     private void write(String what, ObjectNode node) {
-        out.println(object().set(what, node).toString());
-    }
-
-    private static ObjectNode object() {
-        return JsonNodeFactory.instance.objectNode();
+        out.println(NODES.objectNode().set(what, node).toString());
     }
 }

@@ -16,9 +16,7 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Prints a replay as text. Digests and differences go to standard output and everything else to standard error, so the
@@ -27,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class ReplayText implements ReplayListener {
     private static final HexFormat HEX = HexFormat.of();
     private static final String ROW = "%12s %12s  %-30s  %s%n";
-    private static final long PROGRESS_NANOS = 5_000_000_000L;
 
     private final PrintWriter out;
     private final PrintWriter err;
@@ -35,8 +32,8 @@ final class ReplayText implements ReplayListener {
     private final TextFormat format;
     private final LongSupplier nanoClock;
     private long startNanos;
-    private long shownNanos;
-    private @Nullable ReplayStart start;
+    private ByteProgress progress;
+    private ReplayStart start;
 
     ReplayText(PrintWriter out, PrintWriter err, DataIdentity owner, TextFormat format, LongSupplier nanoClock) {
         this.out = out;
@@ -55,7 +52,7 @@ final class ReplayText implements ReplayListener {
     public void onStart(ReplayStart started) {
         start = started;
         startNanos = nanoClock.getAsLong();
-        shownNanos = startNanos;
+        progress = new ByteProgress(err, "read", nanoClock);
         err.println("data of node " + owner.node() + " of group " + owner.group() + ", application "
                 + owner.application() + ", specification version " + owner.specificationVersion());
         String state = started.snapshot() == null
@@ -78,19 +75,12 @@ final class ReplayText implements ReplayListener {
 
     @Override
     public void onProgress(long index, long sequence) {
-        long now = nanoClock.getAsLong();
-        if (start != null && now - shownNanos > PROGRESS_NANOS) {
-            shownNanos = now;
-            long done = index - start.index();
-            long all = Math.max(1, start.survey().lastIndex() - start.index());
-            err.printf(
-                    Locale.ROOT,
-                    "at sequence %d, index %d: %d%%, %d inputs/s%n",
-                    sequence,
-                    index,
-                    100 * done / all,
-                    perSecond(sequence - start.sequence(), now - startNanos));
-        }
+        progress.show(() -> {
+            long percent =
+                    100 * (index - start.index()) / Math.max(1, start.survey().lastIndex() - start.index());
+            long rate = perSecond(sequence - start.sequence(), nanoClock.getAsLong() - startNanos);
+            return "at sequence " + sequence + ", index " + index + ": " + percent + "%, " + rate + " inputs/s";
+        });
     }
 
     @Override
@@ -103,13 +93,9 @@ final class ReplayText implements ReplayListener {
             return;
         }
         long nanos = nanoClock.getAsLong() - startNanos;
-        err.printf(
-                Locale.ROOT,
-                "%d inputs executed in %d ms (%d inputs/s); checked against the released results at %d checkpoints%n",
-                end.executed(),
-                nanos / 1_000_000,
-                perSecond(end.executed(), nanos),
-                end.checkpoints());
+        err.println(
+                end.executed() + " inputs executed in " + nanos / 1_000_000 + " ms (" + perSecond(end.executed(), nanos)
+                        + " inputs/s); checked against the released results at " + end.checkpoints() + " checkpoints");
         long settled = end.settledSequence();
         long open = end.last().sequence() - settled;
         err.println(
@@ -135,12 +121,7 @@ final class ReplayText implements ReplayListener {
                     case STATE -> "the outputs match, but the states differ";
                     case FAILURE -> "a variant threw an exception";
                 });
-        show(between.input());
-        show(between.first());
-        show(between.second());
-    }
-
-    private void show(ReplayedInput input) {
+        ReplayedInput input = between.input();
         if (input.bytes() == null) {
             out.println("  input: timer " + input.number());
         } else {
@@ -149,6 +130,8 @@ final class ReplayText implements ReplayListener {
                     + HEX.formatHex(input.bytes()));
             out.println("    " + format.formatInput(ByteBuffer.wrap(input.bytes())));
         }
+        show(between.first());
+        show(between.second());
     }
 
     private void show(Difference.Side side) {

@@ -33,16 +33,17 @@ record ReplayVariants(
         String where,
         List<StateMachineProvider> onClassPath) {
 
-    private static final String JAR = ".jar";
-
     record Named(String name, StateMachineProvider provider) {}
 
     /** Resolves the names, without checking which specification versions they implement. */
     List<Named> find(List<String> names) throws ConfigException, IOException {
         List<Named> found = new ArrayList<>();
         for (String name : names) {
-            InstanceProfile entry = entry(name);
-            Path jar = name.endsWith(JAR) ? PathText.onCommandLine(name) : entry == null ? null : entry.jar();
+            InstanceProfile entry = instances().stream()
+                    .filter(each -> each.name().equals(name) || each.label().equals(name))
+                    .findFirst()
+                    .orElse(null);
+            Path jar = name.endsWith(".jar") ? PathText.onCommandLine(name) : entry == null ? null : entry.jar();
             String variant = entry == null ? (jar == null ? name : "") : entry.variant();
             StateMachineProvider stored = jar == null ? storedForData(variant) : null;
             found.add(new Named(
@@ -108,14 +109,6 @@ record ReplayVariants(
 
     private List<InstanceProfile> instances() {
         return config == null ? List.of() : config.instances();
-    }
-
-    private @Nullable InstanceProfile entry(String name) {
-        return instances().stream()
-                .filter(instance ->
-                        instance.name().equals(name) || instance.label().equals(name))
-                .findFirst()
-                .orElse(null);
     }
 
     private StateMachineProvider onClassPath(String variant, List<String> names) throws ConfigException {

@@ -8,11 +8,7 @@ public sealed interface Difference {
     /** Returns the sequence of the differing input, or an upper bound for it. */
     long sequence();
 
-    /**
-     * Two variants differ on one input.
-     *
-     * @param index the index of the entry that contains the input
-     */
+    /** Two variants differ on one input of the entry at {@code index}. */
     record BetweenVariants(long sequence, long index, ReplayedInput input, Aspect what, Side first, Side second)
             implements Difference {}
 

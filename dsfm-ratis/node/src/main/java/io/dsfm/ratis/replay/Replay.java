@@ -34,11 +34,12 @@ public final class Replay {
 
     private final StoredData data;
     private final List<VariantRun> runs;
+    private final VariantRun first;
     private final ReplayRange range;
     private final ReplayListener listener;
 
     private final FallbackTally fallbacks = new FallbackTally();
-    private Consumer<Outcome> results = outcome -> {};
+    private Consumer<Outcome> results;
     private long checkpoints;
     /** The last sequence at which the outputs matched a checkpoint. */
     private long agreedSequence;
@@ -46,19 +47,13 @@ public final class Replay {
     private @Nullable Difference difference;
 
     /** The state after the last input in range, or the starting state. Its digest is 0 unless it was computed. */
-    private DigestPoint last = new DigestPoint(0, 0, 0, 0);
+    private DigestPoint last;
     /** The last sequence in the newest snapshot. Nodes publish only snapshots of committed state. */
     private long snapshotSequence;
     /** The sequence of the last reported digest; -1 for none. */
     private long reportedSequence = -1;
 
-    /**
-     * Creates a replay. The caller closes the data.
-     *
-     * @param variants one or two variants of the data's application and version
-     * @param others providers for the other versions that appear in the log
-     * @param outputBytesMax the maximum output size for one input
-     */
+    /** The caller closes the data. The variants have the data's version, and {@code others} the rest in the log. */
     public Replay(
             StoredData data,
             List<StateMachineProvider> variants,
@@ -73,28 +68,28 @@ public final class Replay {
         this.runs = variants.stream()
                 .map(variant -> new VariantRun(variant, others, outputBytesMax))
                 .toList();
+        this.first = runs.get(0);
         this.range = range;
         this.listener = listener;
     }
 
     public ReplayEnd run() throws IOException, DamagedDataException {
-        try {
+        return run(outcome -> {});
+    }
 
+    /** Passes on each result in range, in order, up to the first difference. */
+    public ReplayEnd run(Consumer<Outcome> onResult) throws IOException, DamagedDataException {
+        results = onResult;
+        try {
             return replay();
         } finally {
             runs.forEach(VariantRun::close);
         }
     }
 
-    /** Like {@link #run()}, and passes on each result in range, in order, up to the first difference. */
-    public ReplayEnd run(Consumer<Outcome> onResult) throws IOException, DamagedDataException {
-        results = onResult;
-        return run();
-    }
-
     private ReplayEnd replay() throws IOException, DamagedDataException {
-        ReplayStart start = StartFinder.start(data, runs, range, listener);
-        last = new DigestPoint(start.sequence(), start.index(), first().replica.timestampNanos(), start.digest());
+        ReplayStart start = ReplayStart.find(data, runs, range, listener::onNote);
+        last = new DigestPoint(start.sequence(), start.index(), first.replica.timestampNanos(), start.digest());
         agreedSequence = start.sequence();
         listener.onStart(start);
         try {
@@ -102,7 +97,7 @@ public final class Replay {
                 data.log().read(start.index() + 1, start.survey().lastIndex(), this::onBatch);
             }
         } finally {
-            fallbacks.note(first().variant()).ifPresent(listener::onNote);
+            fallbacks.note(first.variant()).ifPresent(listener::onNote);
         }
         // A range that starts at 1 is valid even if the log is empty.
         if (difference == null && range.from() > Math.max(1, last.sequence())) {
@@ -112,7 +107,7 @@ public final class Replay {
                             + last.sequence() + "; accepted: --from with a sequence up to lastSequence, or 'first'");
         }
         if (reportedSequence != last.sequence() && !(difference instanceof Difference.BetweenVariants)) {
-            Replica replica = first().replica;
+            Replica replica = first.replica;
             last = new DigestPoint(replica.sequence(), last.index(), last.timestampNanos(), replica.resultDigest());
             listener.onDigest(last);
         }
@@ -121,33 +116,29 @@ public final class Replay {
         return new ReplayEnd(start, executed, last, settled, checkpoints, Optional.ofNullable(difference));
     }
 
-    private VariantRun first() {
-        return runs.get(0);
-    }
-
     /** Executes an entry; returns false to stop. */
     private boolean onBatch(InputBatch batch) {
         runs.forEach(run -> run.execute(batch, sequence -> runs.size() > 1 || range.isReported(sequence)));
-        difference = runs.size() > 1 ? Comparison.compare(batch, first(), runs.get(1), range.to()) : null;
+        difference = runs.size() > 1 ? first.compare(runs.get(1), range.to()) : null;
         reportSteps();
         if (difference == null) {
             checkReleased(batch);
         }
-        if (first().mismatch == null && first().failure == null) {
+        if (first.mismatch == null && first.failure == null) {
             fallbacks.onChecked(batch);
         }
         boolean isDone = last.sequence() >= range.to();
-        ExecutionException thrown = first().failure;
+        ExecutionException thrown = first.failure;
         if (thrown != null && difference == null && !isDone) {
             throw new ReplayException(
-                    Kind.STATE_MACHINE, "variant " + first().variant() + ": " + thrown.getMessage(), thrown);
+                    Kind.STATE_MACHINE, "variant " + first.variant() + ": " + thrown.getMessage(), thrown);
         }
         listener.onProgress(batch.index(), last.sequence());
         return difference == null && !isDone;
     }
 
     private void reportSteps() {
-        for (Step step : first().steps) {
+        for (Step step : first.steps) {
             if (!step.outcome().isNewResult()) {
                 continue;
             }
@@ -190,7 +181,7 @@ public final class Replay {
         for (Input input : batch.inputs()) {
             if (input instanceof Input.Checkpoint checkpoint
                     && checkpoint.sequence() > agreedSequence
-                    && checkpoint.sequence() <= first().replica.sequence()) {
+                    && checkpoint.sequence() <= first.replica.sequence()) {
                 checkpoints++;
                 agreedSequence = checkpoint.sequence();
             }

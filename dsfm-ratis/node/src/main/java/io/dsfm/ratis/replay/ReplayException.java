@@ -1,5 +1,7 @@
 package io.dsfm.ratis.replay;
 
+import org.jspecify.annotations.Nullable;
+
 /** A replay cannot continue. The message gives the cause and, where possible, a remedy. */
 public final class ReplayException extends RuntimeException {
 
@@ -17,11 +19,10 @@ public final class ReplayException extends RuntimeException {
     private final Kind kind;
 
     ReplayException(Kind kind, String message) {
-        super(message);
-        this.kind = kind;
+        this(kind, message, null);
     }
 
-    ReplayException(Kind kind, String message, Throwable cause) {
+    ReplayException(Kind kind, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.kind = kind;
     }

@@ -1,10 +1,6 @@
 package io.dsfm.ratis.replay;
 
-/**
- * Receives the progress and findings of a replay.
- *
- * <p>Threading: called by the thread that runs the replay.
- */
+/** Receives the progress and findings of a replay, on its thread. */
 public interface ReplayListener {
 
     /** Receives a note for the user, such as that a damaged snapshot was skipped. */

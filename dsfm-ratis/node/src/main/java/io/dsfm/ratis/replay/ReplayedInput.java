@@ -29,22 +29,19 @@ public record ReplayedInput(long clientId, long number, byte @Nullable [] bytes,
     /** Returns the inputs of a batch that have exactly one outcome each. */
     static Iterator<ReplayedInput> requests(InputBatch batch) {
         return batch.inputs().stream()
-                .filter(input -> input instanceof Input.Submit || input instanceof Input.OpenSession)
-                .map(input -> ofInput(input, batch.bytes()))
+                .<ReplayedInput>mapMulti((input, found) -> {
+                    if (input instanceof Input.Submit call) {
+                        byte[] bytes = Arrays.copyOfRange(batch.bytes(), call.offset(), call.offset() + call.length());
+                        found.accept(new ReplayedInput(call.clientId(), call.requestNumber(), bytes, call.caller()));
+                    } else if (input instanceof Input.OpenSession open) {
+                        found.accept(new ReplayedInput(open.clientId(), 0, new byte[0], ""));
+                    }
+                })
                 .iterator();
     }
 
     /** Returns the input of a batch's next outcome. */
     static ReplayedInput of(Outcome outcome, Iterator<ReplayedInput> requests) {
         return outcome.clientId() == InputContext.NO_CLIENT ? timer(outcome.number()) : requests.next();
-    }
-
-    private static ReplayedInput ofInput(Input input, byte[] bytes) {
-        if (input instanceof Input.Submit submit) {
-            byte[] payload = Arrays.copyOfRange(bytes, submit.offset(), submit.offset() + submit.length());
-            return new ReplayedInput(submit.clientId(), submit.requestNumber(), payload, submit.caller());
-        }
-        Input.OpenSession open = (Input.OpenSession) input;
-        return new ReplayedInput(open.clientId(), 0, new byte[0], "");
     }
 }

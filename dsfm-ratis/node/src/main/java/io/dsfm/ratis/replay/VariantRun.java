@@ -13,12 +13,17 @@ import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.replay.Difference.Aspect;
+import io.dsfm.ratis.replay.Difference.Side;
 import io.dsfm.ratis.replay.ReplayException.Kind;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +43,9 @@ final class VariantRun implements AutoCloseable {
     /** The entry's outcomes in order, up to any exception. */
     final List<Step> steps = new ArrayList<>();
 
+    /** The entry's requests that have no outcome yet. */
+    private Iterator<ReplayedInput> requests;
+
     /** The first checkpoint in the entry that does not match this variant's outputs. */
     @Nullable
     CheckpointMismatch mismatch;
@@ -54,15 +62,23 @@ final class VariantRun implements AutoCloseable {
         this.outputBytesMax = outputBytesMax;
     }
 
-    /**
-     * The outcome of one input.
-     *
-     * @param digest the state digest after it; 0 if not requested
-     * @param cause why the outcome is a fallback, or null
-     */
-    record Step(Outcome outcome, long digest, @Nullable Throwable cause) {
+    /** The digest is 0 unless it was requested. Only a fallback has a cause. */
+    record Step(
+            ReplayedInput input,
+            Outcome outcome,
+            long digest,
+            @Nullable Throwable cause) {
         byte @Nullable [] output() {
             return outcome.response() == null ? null : outcome.response().output();
+        }
+
+        @Nullable
+        Aspect compare(Step other) {
+            if (outcome.isFallback() != other.outcome.isFallback()) {
+                return Aspect.FAILURE;
+            }
+            boolean isSameOutput = Arrays.equals(output(), other.output()) && outcome.kind() == other.outcome.kind();
+            return !isSameOutput ? Aspect.OUTPUT : digest != other.digest ? Aspect.STATE : null;
         }
 
         /** Returns 0 unless the input was executed. */
@@ -91,11 +107,7 @@ final class VariantRun implements AutoCloseable {
                 e);
     }
 
-    /**
-     * Restores the state from an intact snapshot.
-     *
-     * @throws NoSuchFileException if a running node has deleted it meanwhile
-     */
+    /** Restores an intact snapshot, which a running node may have deleted meanwhile. */
     void restore(SnapshotName snapshot, SnapshotFile.Identity identity) throws NoSuchFileException {
         restart(Versions.ANY);
         try {
@@ -113,26 +125,56 @@ final class VariantRun implements AutoCloseable {
         }
     }
 
-    /**
-     * Executes an entry. An exception from the state machine is kept as {@link #failure}.
-     *
-     * @param isDigestWanted selects the sequences at which to compute the state digest
-     * @throws ReplayException if the entry needs a version that is not available
-     */
+    /** Executes an entry, with digests at the wanted sequences. A machine's exception is kept as {@link #failure}. */
     void execute(InputBatch batch, LongPredicate isDigestWanted) {
         steps.clear();
+        requests = ReplayedInput.requests(batch);
         mismatch = null;
         try {
             mismatch = replica.execute(batch, outcome -> {
                 boolean isWanted = outcome.isNewResult() && isDigestWanted.test(replica.sequence());
                 Throwable cause = outcome.isFallback() ? replica.fallbackCause() : null;
-                steps.add(new Step(outcome, isWanted ? replica.resultDigest() : 0, cause));
+                steps.add(new Step(
+                        ReplayedInput.of(outcome, requests), outcome, isWanted ? replica.resultDigest() : 0, cause));
             });
         } catch (ExecutionException e) {
             failure = e;
         } catch (VersionException e) {
             throw missing(e);
         }
+    }
+
+    /** Finds the first input of the latest entry, up to sequence {@code to}, on which another variant differs. */
+    @Nullable
+    Difference compare(VariantRun other, long to) {
+        int common = Math.min(steps.size(), other.steps.size());
+        long reached = 0;
+        for (int i = 0; i < common; i++) {
+            reached = Math.max(reached, steps.get(i).sequence());
+            Aspect what = steps.get(i).compare(other.steps.get(i));
+            if (what != null) {
+                return reached > to ? null : difference(other, i, what);
+            }
+        }
+        boolean threw = failure != null || other.failure != null;
+        boolean isEqual = steps.size() == other.steps.size() && !threw;
+        return isEqual || reached >= to ? null : difference(other, common, threw ? Aspect.FAILURE : Aspect.OUTPUT);
+    }
+
+    private Difference difference(VariantRun other, int at, Aspect what) {
+        VariantRun longer = steps.size() > at ? this : other;
+        Step step = longer.steps.size() > at ? longer.steps.get(at) : null;
+        ReplayedInput input = step != null ? step.input : requests.hasNext() ? requests.next() : ReplayedInput.timer(0);
+        long sequence = step != null ? step.sequence() : longer.replica.sequence();
+        return new Difference.BetweenVariants(sequence, replica.lastIndex(), input, what, side(at), other.side(at));
+    }
+
+    private Side side(int at) {
+        if (at < steps.size()) {
+            Step step = steps.get(at);
+            return new Side(variant(), step.output(), step.digest, Objects.toString(step.cause, null));
+        }
+        return new Side(variant(), null, 0, failure == null ? null : String.valueOf(failure.getCause()));
     }
 
     @Override

@@ -13,11 +13,13 @@ import io.dsfm.ratis.node.upgrade.version.MinimalCounterexample;
 import io.dsfm.ratis.node.upgrade.version.VersionPair;
 import io.dsfm.ratis.replay.ReplayException.Kind;
 import io.dsfm.ratis.replay.stored.StoredData;
+import io.dsfm.ratis.replay.stored.StoredLog.BatchReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Replays a stored log on the version that wrote it and compares another version on every input, like an offline
@@ -32,13 +34,17 @@ public final class VersionReplay {
 
     /** The caller closes the data, which the earlier version wrote. The output limit is for one input. */
     public static Findings run(
-            StoredData data, ComparedVersions versions, ReplayRange range, int outputBytesMax, ReplayListener listener)
+            StoredData data,
+            ComparedVersions versions,
+            ReplayRange range,
+            int outputBytesMax,
+            Consumer<String> messages)
             throws IOException, DamagedDataException {
         Findings findings = new Findings(versions);
         Map<String, List<String>> newKinds = new LinkedHashMap<>();
         ReplayStart start;
         try (VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax)) {
-            start = StartFinder.start(data, List.of(first), range, listener);
+            start = ReplayStart.find(data, List.of(first), range, note -> messages.accept("note: " + note));
         }
         try (VersionPair pair = new VersionPair(
                 versions,
@@ -54,13 +60,11 @@ public final class VersionReplay {
                 SnapshotFile.read(start.snapshot().file(), identity, pair.replica()::restoreSnapshot);
             }
             pair.onRestored(Math.max(0, range.from() - 1));
-            listener.onStart(start);
-            data.log()
-                    .read(
-                            start.index() + 1,
-                            start.survey().lastIndex(),
-                            batch -> pair.replica().sequence() < range.to()
-                                    && execute(pair, batch, range.to(), versions.earlierName(), listener));
+            long lastIndex = start.survey().lastIndex();
+            messages.accept("starts after sequence " + start.sequence() + ", runs to index " + lastIndex);
+            BatchReader reader = batch -> pair.replica().sequence() < range.to()
+                    && execute(pair, batch, range.to(), versions.earlierName(), messages);
+            data.log().read(start.index() + 1, lastIndex, reader);
         }
         newKinds.entrySet().stream()
                 .limit(SEARCHES_MAX)
@@ -72,7 +76,8 @@ public final class VersionReplay {
     }
 
     /** Returns false if the entry ends the comparison. */
-    private static boolean execute(VersionPair pair, InputBatch batch, long to, String name, ReplayListener listener) {
+    private static boolean execute(
+            VersionPair pair, InputBatch batch, long to, String name, Consumer<String> messages) {
         try {
             CheckpointMismatch mismatch = pair.execute(batch, to);
             if (mismatch != null) {
@@ -85,8 +90,8 @@ public final class VersionReplay {
         } catch (ExecutionException e) {
             throw new ReplayException(Kind.STATE_MACHINE, "variant " + name + ": " + e.getMessage(), e);
         } catch (VersionException e) {
-            listener.onNote("the comparison ends at index " + batch.index() + ", where the group switched to version "
-                    + e.version());
+            messages.accept("note: the comparison ends at index " + batch.index()
+                    + ", where the group switched to version " + e.version());
             return false;
         }
     }

@@ -243,7 +243,7 @@ final class HandoverTest {
             assertThat(ledgers.calls).noneMatch(call -> call.startsWith("convert"));
 
             ComparedVersions versions = new ComparedVersions(ledgers.first, "v1", ledgers.second, "v2");
-            var comparison = VersionReplay.run(data, versions, ReplayedGroup.FROM_FIRST, 1 << 10, recorder);
+            var comparison = VersionReplay.run(data, versions, ReplayedGroup.FROM_FIRST, 1 << 10, recorder::onNote);
             assertThat(comparison.report().getIntended()).isEqualTo(10);
         }
         assertThat(ledgers.open).isEmpty();

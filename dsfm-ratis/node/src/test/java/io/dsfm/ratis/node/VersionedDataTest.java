@@ -60,7 +60,7 @@ final class VersionedDataTest extends VersionedGroup {
         try (StoredData stored = StoredData.open(directory.resolve("n1"))) {
             Recorder recorder = new Recorder(new ArrayList<>(), new ArrayList<>());
             ComparedVersions sides = new ComparedVersions(FIRST, "plain", next, "next");
-            return VersionReplay.run(stored, sides, ReplayedGroup.FROM_FIRST, 1 << 20, recorder)
+            return VersionReplay.run(stored, sides, ReplayedGroup.FROM_FIRST, 1 << 20, recorder::onNote)
                     .report();
         }
     }

@@ -70,11 +70,7 @@ public final class StoredLog implements Closeable {
         return new LogSurvey(Math.max(end.lastIndex(), fromIndex - 1), released[0], end.torn());
     }
 
-    /**
-     * Passes the batches in an inclusive index range to the reader, in order. Ratis's own entries are skipped.
-     *
-     * @throws DamagedDataException if an entry is damaged
-     */
+    /** Passes the batches in an inclusive index range to the reader, in order. Ratis's own entries are skipped. */
     public SegmentEnd read(long fromIndex, long throughIndex, BatchReader reader)
             throws IOException, DamagedDataException {
         try {
