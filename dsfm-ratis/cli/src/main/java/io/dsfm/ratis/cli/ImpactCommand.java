@@ -87,10 +87,13 @@ final class ImpactCommand extends PastCommand {
         if (fork.build() == null) {
             fork.start(replica, nextTimer);
             replacedVersion = Math.max(fixed.specificationVersion(), replica.version());
+            if (fixed.specificationVersion() != replica.version()) {
+                printError("note: the fixed build migrates from version " + replica.version() + " to "
+                        + fixed.specificationVersion() + " at --from, and any effects of that are listed too");
+            }
         } else if (replica.version() != groupVersion && replica.version() <= replacedVersion) {
-            printError(
-                    "note: the group runs version " + replica.version() + " at sequence " + replica.sequence()
-                            + ", and the fixed build skips that migration; if that version's handlers have the bug, start there");
+            printError("note: the fixed build skips the group's migration to version " + replica.version()
+                    + "; if that version's handlers have the bug, start after it: " + replay.position());
         }
         groupVersion = replica.version();
         if (replica.version() <= replacedVersion) {
