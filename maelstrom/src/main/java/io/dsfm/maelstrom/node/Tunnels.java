@@ -120,10 +120,6 @@ final class Tunnels implements AutoCloseable {
         });
     }
 
-    EventLoop eventLoop() {
-        return eventLoop;
-    }
-
     CompletableFuture<byte[]> onChunk(String from, byte[] data) {
         Chunk chunk = Chunk.decode(data);
         CompletableFuture<byte[]> answer = new CompletableFuture<>();

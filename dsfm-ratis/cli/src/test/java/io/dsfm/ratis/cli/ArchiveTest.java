@@ -153,7 +153,7 @@ final class ArchiveTest {
         once();
 
         assertThat(restore(0, "second")).contains("sequence=" + last.sequence() + ",");
-        assertThat(restore(2, "second", "--until", "2")).contains("version 1");
+        assertThat(restore(1, "second", "--until", "2")).contains("version 1");
         assertThat(restore(0, "first", "--until", "2")).contains("sequence=2,");
         once("--snapshot");
         assertThat(verify(0)).contains("jar: 1-configured", "jar: 2-configured");

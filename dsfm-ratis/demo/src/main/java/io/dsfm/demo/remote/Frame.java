@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message on the pipe to or from a client process. The encoding is a four-byte length, followed by the kind, from 1,
+ * One message on the pipe to or from a client process. The encoding is a four-byte length, followed by the kind's code,
  * the number and the payload.
  *
  * @param number a request number or a sequence, depending on the kind
@@ -26,17 +26,23 @@ record Frame(Kind kind, long number, byte[] payload) {
         /**
          * To the client, first: resume at this sequence. The payload is the number of outstanding inputs that follow.
          */
-        RESUME,
+        RESUME(1),
         /** To the client: submit this input under this request number. */
-        SUBMIT,
+        SUBMIT(2),
         /** From the client: it has resumed, and all inputs up to this request number were already executed. */
-        RESUMED,
+        RESUMED(3),
         /** From the client: the result of this request was released. */
-        RELEASED,
+        RELEASED(4),
         /** From the client: the result of this request is final. */
-        SETTLED,
+        SETTLED(5),
         /** From the client: this request failed. The payload is the reason. */
-        FAILED
+        FAILED(6);
+
+        private final byte code;
+
+        Kind(int code) {
+            this.code = (byte) code;
+        }
     }
 
     Frame(Kind kind, long number) {
@@ -46,7 +52,7 @@ record Frame(Kind kind, long number, byte[] payload) {
     byte[] encode() {
         return ByteBuffer.allocate(LENGTH_BYTES + HEADER_BYTES + payload.length)
                 .putInt(HEADER_BYTES + payload.length)
-                .put((byte) (kind.ordinal() + 1))
+                .put(kind.code)
                 .putLong(number)
                 .put(payload)
                 .array();
@@ -73,10 +79,16 @@ record Frame(Kind kind, long number, byte[] payload) {
             return null;
         }
         ByteBuffer in = ByteBuffer.wrap(rest);
-        int kind = in.get();
-        if (kind < 1 || kind > Kind.values().length) {
-            throw new IllegalArgumentException("not a frame: kind=" + kind);
+        Kind kind = kind(in.get());
+        return new Frame(kind, in.getLong(), Arrays.copyOfRange(rest, HEADER_BYTES, rest.length));
+    }
+
+    private static Kind kind(byte code) {
+        for (Kind kind : Kind.values()) {
+            if (kind.code == code) {
+                return kind;
+            }
         }
-        return new Frame(Kind.values()[kind - 1], in.getLong(), Arrays.copyOfRange(rest, HEADER_BYTES, rest.length));
+        throw new IllegalArgumentException("not a frame: kind=" + code);
     }
 }

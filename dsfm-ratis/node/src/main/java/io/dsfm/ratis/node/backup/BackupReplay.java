@@ -146,7 +146,7 @@ final class BackupReplay implements AutoCloseable {
         }
     }
 
-    private static RestoreException missing(VersionException e) {
+    static RestoreException missing(VersionException e) {
         return new RestoreException(
                 Kind.NOT_THERE,
                 "part of the backup needs version " + e.version()

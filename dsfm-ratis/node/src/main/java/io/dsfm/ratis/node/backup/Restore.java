@@ -9,6 +9,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.JoinState;
 import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.directory.RestoredDirectory;
@@ -109,8 +110,9 @@ public final class Restore {
             } catch (DamagedBackupException | IllegalArgumentException e) {
                 throw damaged(name, e, replay.sequence());
             }
-            if (!config.network().deploy()) {
-                requireCompatible(backup.header().origin().with(replica.version()), configured);
+            if (!config.network().deploy()
+                    && configured.stream().noneMatch(build -> Builds.executes(build, replica.version()))) {
+                throw BackupReplay.missing(new VersionException(replica.version()));
             }
             long identity = identity(backup.header(), replica);
             write(config, replica, identity);
