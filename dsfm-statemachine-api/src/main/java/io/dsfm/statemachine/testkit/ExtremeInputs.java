@@ -79,7 +79,7 @@ final class ExtremeInputs {
     }
 
     private void add(byte[] bytes, Mutation kind) {
-        steps.add(new Step.Input(Step.When.NEXT, clientId, bytes, kind, ""));
+        steps.add(new Step.Input(Step.When.NEXT, clientId, bytes, kind));
     }
 
     /** One, two or four bytes that could be the big-endian length of the data after them, and how much it can grow. */

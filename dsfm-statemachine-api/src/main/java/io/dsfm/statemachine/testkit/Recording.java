@@ -57,7 +57,7 @@ public final class Recording {
     public static Recording ofInputs(Iterable<byte[]> inputs) {
         List<Step> steps = new ArrayList<>();
         for (byte[] input : inputs) {
-            steps.add(new Step.Input(Step.When.NEXT, 1, input.clone(), Mutation.NONE, ""));
+            steps.add(new Step.Input(Step.When.NEXT, 1, input.clone(), Mutation.NONE));
         }
         return new Recording(steps);
     }
@@ -123,7 +123,7 @@ public final class Recording {
 
         private final List<Step> steps;
         private int next;
-        private Step.Input given = new Step.Input(Step.When.NEXT, 1, new byte[0], Mutation.NONE, "");
+        private Step.Input given = new Step.Input(Step.When.NEXT, 1, new byte[0], Mutation.NONE);
 
         RecordedSource(List<Step> steps) {
             this.steps = steps;

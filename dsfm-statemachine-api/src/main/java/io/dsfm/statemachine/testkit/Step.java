@@ -24,13 +24,21 @@ sealed interface Step {
     }
 
     /** A client's input. */
-    record Input(When when, long clientId, byte[] bytes, Mutation kind, String caller) implements Logged {}
+    record Input(When when, long clientId, byte[] bytes, Mutation kind, String caller) implements Logged {
+        public Input(When when, long clientId, byte[] bytes, Mutation kind) {
+            this(when, clientId, bytes, kind, "");
+        }
+    }
 
     /** Fires up to {@code limit} timers that are due. */
     record Timers(When when, int limit) implements Logged {}
 
     /** A query, sent to every instance. */
-    record Query(byte[] bytes, String caller) implements Step {}
+    record Query(byte[] bytes, String caller) implements Step {
+        public Query(byte[] bytes) {
+            this(bytes, "");
+        }
+    }
 
     /**
      * Takes a snapshot of every variant, and restores it into every variant.

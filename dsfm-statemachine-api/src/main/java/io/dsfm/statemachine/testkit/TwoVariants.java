@@ -49,7 +49,7 @@ public final class TwoVariants implements AutoCloseable {
 
     /** Executes an input given as bytes, and returns the reply followed by the events. */
     public List<String> input(byte[] bytes) {
-        execute("input " + hex(bytes), new Step.Input(NOW, CLIENT_ID, bytes, Mutation.NONE, ""));
+        execute("input " + hex(bytes), new Step.Input(NOW, CLIENT_ID, bytes, Mutation.NONE));
         List<String> lines = new ArrayList<>();
         lines.add(text.formatReply(ByteBuffer.wrap(instances.get(0).output().replyBytes())));
         addEvents(lines);
@@ -75,8 +75,8 @@ public final class TwoVariants implements AutoCloseable {
     public String query(String line) {
         byte[] query = text.parseQuery(line);
         String step = "query " + line;
-        byte[] first = checked(step, () -> instances.get(0).query(new Step.Query(query, "")));
-        requireEqual(step, first, checked(step, () -> instances.get(1).query(new Step.Query(query, ""))));
+        byte[] first = checked(step, () -> instances.get(0).query(new Step.Query(query)));
+        requireEqual(step, first, checked(step, () -> instances.get(1).query(new Step.Query(query))));
         return text.formatAnswer(ByteBuffer.wrap(first));
     }
 

@@ -68,6 +68,6 @@ final class UndoSteps {
     private Step.Input input() {
         Mutation kind = random.chance(1, 2) ? Mutation.any(random) : Mutation.NONE;
         Step.When when = new Step.When(random.below(2), random.chance(1, 32), random.below(1_000_000));
-        return new Step.Input(when, CLIENTS.clientId(random), kind.apply(anyRecent(), random), kind, "");
+        return new Step.Input(when, CLIENTS.clientId(random), kind.apply(anyRecent(), random), kind);
     }
 }
