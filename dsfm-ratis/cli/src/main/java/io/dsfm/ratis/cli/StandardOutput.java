@@ -1,5 +1,6 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.node.snapshot.WriteControl;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -13,15 +14,11 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Standard output that reports failed writes, such as a full disk or a closed pipe.
+ * Standard output that reports failed writes, such as a full disk or a closed pipe, as an {@link OutputException}.
  *
  * <p>Threading: not thread-safe.
- *
- * <p>Failure: {@link OutputException}.
  */
 final class StandardOutput extends OutputStream {
-
-    private static final int BUFFER_BYTES = 8 << 10;
 
     private final OutputStream out;
     private final boolean isPipe;
@@ -33,8 +30,14 @@ final class StandardOutput extends OutputStream {
     }
 
     static OutputStream bytes() {
-        return new BufferedOutputStream(
-                new StandardOutput(new FileOutputStream(FileDescriptor.out), isPipe()), BUFFER_BYTES);
+        return new BufferedOutputStream(new StandardOutput(new FileOutputStream(FileDescriptor.out), isPipe()));
+    }
+
+    /** For bulk output, which may go to a file on a node's disk. */
+    static OutputStream pacedBytes() {
+        var control = new WriteControl(Files.isRegularFile(Path.of("/dev/stdout")));
+        OutputStream paced = control.to(new FileOutputStream(FileDescriptor.out).getChannel());
+        return new BufferedOutputStream(new StandardOutput(paced, isPipe()));
     }
 
     private static boolean isPipe() {

@@ -38,7 +38,7 @@ abstract class TableReadCommand extends GroupCommand {
     boolean json;
 
     /** UTF-8 in every locale, so that no text is lost. */
-    final PrintWriter lines = new PrintWriter(StandardOutput.bytes(), false, StandardCharsets.UTF_8);
+    final PrintWriter lines = new PrintWriter(StandardOutput.pacedBytes(), false, StandardCharsets.UTF_8);
 
     TableView view;
     TableFormat format;

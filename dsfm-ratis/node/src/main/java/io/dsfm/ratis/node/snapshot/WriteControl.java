@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /**
- * Paces, counts and cancels the writing of one snapshot file.
+ * Paces, counts and cancels the writing of one large file, such as a snapshot.
  *
  * <p>A paced file is fsynced in small steps. Otherwise the operating system would write it out in one burst, and an
  * fsync of the log would wait for all of it.

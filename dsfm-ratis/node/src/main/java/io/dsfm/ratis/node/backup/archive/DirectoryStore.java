@@ -3,9 +3,10 @@ package io.dsfm.ratis.node.backup.archive;
 import io.dsfm.ratis.config.Directories;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.node.snapshot.WriteControl;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -59,8 +60,8 @@ record DirectoryStore(Path root) implements ObjectStore {
         }
         Path file = root.resolve(key);
         Path partial = Files.createTempFile(Directories.create(root.resolve("partial")), "dsfm-", ".part");
-        try (OutputStream out = Files.newOutputStream(partial)) {
-            content.transferTo(out);
+        try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
+            content.transferTo(new WriteControl(true).to(out.getChannel()));
             DurableFile.force(partial);
             Path folder = Directories.create(Objects.requireNonNull(file.getParent()));
             Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);

@@ -144,7 +144,7 @@ public final class ShadowAgent {
         thread.join(STOP_MILLIS);
     }
 
-    /** Stops the shadow for good, and deletes its findings, which quote users' inputs. */
+    /** Stops the shadow permanently, and deletes its findings, which quote users' inputs. */
     void discard() throws IOException, InterruptedException {
         stop();
         if (file != null) {
