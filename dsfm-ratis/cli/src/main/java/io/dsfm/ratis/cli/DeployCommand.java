@@ -37,8 +37,7 @@ final class DeployCommand extends SwitchCommand {
 
     private static final int CHUNK_BYTES = 512 << 10;
     private static final long POLL_MILLIS = 500;
-    /** For how many polls the shadows may work through a long log, once all of them are comparing. */
-    private static final int COMPARING_POLLS = 20;
+    private static final int POLLS_PER_REPORT = 20;
 
     @Parameters(arity = "0..1", paramLabel = "JAR", description = "The application, with its dependencies.")
     private @Nullable Path file;
@@ -166,7 +165,7 @@ final class DeployCommand extends SwitchCommand {
     }
 
     private void awaitShadows() throws Exception {
-        for (int polls = 1, comparing = 0; comparing < COMPARING_POLLS; polls++) {
+        for (int polls = 1; ; polls++) {
             LongSummaryStatistics busy = ask(DeployAction.DEPLOY_STATUS).stream()
                     .filter(DeployReply::getComparing)
                     .mapToLong(DeployReply::getCompared)
@@ -174,9 +173,8 @@ final class DeployCommand extends SwitchCommand {
             if (busy.getCount() == 0) {
                 return;
             }
-            comparing += busy.getMin() > 0 ? 1 : 0;
-            if (polls % COMPARING_POLLS == 0) {
-                printError("waiting for the shadows to restore the state and compare: compared=" + busy.getMin());
+            if (polls % POLLS_PER_REPORT == 0) {
+                printError("waiting for the shadows to restore the state and catch up: compared=" + busy.getMin());
             }
             Thread.sleep(POLL_MILLIS);
         }

@@ -116,6 +116,9 @@ public final class LedgerRelease {
                         outputs.reply(new byte[24]);
                         return;
                     }
+                    if (RULES.contains("slow")) {
+                        java.util.concurrent.locks.LockSupport.parkNanos(50_000_000);
+                    }
                     while (RULES.contains("hangs") && text.equals("hang")) {
                         Thread.onSpinWait();
                     }
@@ -227,7 +230,7 @@ public final class LedgerRelease {
      *
      * @param rules words: {@code wrong} counts the input {@code odd} twice, {@code throws} throws at {@code throw}, {@code
      *     hangs} does not return from {@code hang}, {@code greedy} runs out of memory at {@code grow}, and {@code unable}
-     *     restores no snapshot. {@code any} reads the snapshots of any version, and {@code stillborn} has a constructor that
+     *     restores no snapshot. {@code slow} takes 50 ms per input. {@code any} reads the snapshots of any version, and {@code stillborn} has a constructor that
      *     throws. With {@code both}, it also executes version 1, and with {@code back} it can return to it. {@code gate FILE} restores only once that file exists
      */
     public static Path make(Path jar, String rules) {

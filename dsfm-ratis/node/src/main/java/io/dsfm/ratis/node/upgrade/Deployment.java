@@ -193,12 +193,8 @@ public final class Deployment {
         Staged now = staged;
         ShadowAgent shadow = shadows.deployed();
         if (now != null && now.hasShadow() && isCaughtUp.getAsBoolean()) {
-            reply.setComparing(
-                            shadow == null
-                                    ? !snapshot.isCompletedExceptionally()
-                                    : !shadows.isDeployedIdle()
-                                            && shadow.index() < now.index()
-                                            && shadow.status().getTrouble().isEmpty())
+            long index = Math.min(now.index(), execution.feed().committed().index());
+            reply.setComparing(shadow == null ? !snapshot.isCompletedExceptionally() : shadow.isWorkingTowards(index))
                     .setCompared(shadow == null ? 0 : shadow.status().getCompared());
         }
         return reply.setActiveVersion(version())

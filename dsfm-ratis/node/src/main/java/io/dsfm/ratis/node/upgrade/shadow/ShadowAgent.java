@@ -390,6 +390,10 @@ public final class ShadowAgent {
         return isStarting && next.version() == version && !isStopped && !isInUse;
     }
 
+    public boolean isWorkingTowards(long index) {
+        return Math.max(index(), caughtUpIndex) < index && status().getTrouble().isEmpty();
+    }
+
     boolean hasCaughtUp() {
         return caughtUpIndex >= 0;
     }
