@@ -99,6 +99,7 @@ final class ArchiveFeed implements AutoCloseable {
     Optional<Source> leader() {
         return sources.values().stream()
                 .filter(source -> source.status().getLeaderReady())
+                .filter(source -> !source.status().getGroupIdentity().isEmpty())
                 .max(Comparator.comparing((Source source) -> !source.offer.getForeign())
                         .thenComparing(source -> source.status().getTerm()));
     }

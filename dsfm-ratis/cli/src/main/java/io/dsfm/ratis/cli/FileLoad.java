@@ -85,6 +85,10 @@ final class FileLoad {
         String content = checksum();
         String application = NodeRequests.application(group); // waits for nodes that are starting
         Status leader = GroupLeader.status(group);
+        for (; leader.getGroupIdentity().isEmpty(); leader = GroupLeader.status(group)) {
+            require(!GroupLeader.isOver(group), "the group has no id yet; try again when it is ready");
+            Thread.sleep(GroupLeader.PAUSE_MILLIS);
+        }
         String groupId = leader.getGroupIdentity();
         String options =
                 "ignore=" + ignored + ", encoding=" + encoding + ", decimal=" + decimal + ", time-zone=" + zone;

@@ -10,6 +10,8 @@ import io.dsfm.ratis.cluster.Certificates;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.embedded.EmbeddedNode;
+import io.dsfm.ratis.gateway.FakeGroup;
+import io.dsfm.ratis.gateway.FakeNode;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.charset.Charset;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -296,6 +299,21 @@ class FileLoadTest {
 
         assertThat(load(1).err()).contains("cannot resume without the result stream");
         assertThat(EXECUTED).isEmpty();
+    }
+
+    @Test
+    void waitsUntilANewGroupHasItsId() throws Exception {
+        write("id\n1\n", "UTF-8");
+        load(0);
+        try (var starting = new FakeGroup()) {
+            FakeNode leader = starting.addNode().listen();
+            var polls = new AtomicInteger();
+            leader.groupId = () -> polls.incrementAndGet() < 10 ? "" : "0123456789abcdef";
+            starting.lead(leader);
+            target = leader.address().toString();
+
+            assertThat(load(2).err()).contains("the group changed", "is '0123456789abcdef'");
+        }
     }
 
     /** Writes accepted rows of two lines each, among rejected and malformed ones. */

@@ -49,6 +49,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any.
  */
 public final class FakeNode implements NodeService, AutoCloseable {
+    /** What each status reports as the group's id. */
+    public volatile Supplier<String> groupId = () -> "";
 
     /** What becomes of a request between the gateway and the log. */
     public enum Fate {
@@ -173,7 +176,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
         return HostPort.parse(advertised);
     }
 
-    String address() {
+    public String address() {
         return advertised;
     }
 
@@ -333,6 +336,7 @@ public final class FakeNode implements NodeService, AutoCloseable {
                 .setGroup(FakeGroup.NAME)
                 .setNode(name)
                 .setApplication("counter")
+                .setGroupIdentity(groupId.get())
                 .setRole(leads() ? "LEADER" : "FOLLOWER")
                 .addAllMembers(group.nodes().stream()
                         .filter(node -> group.voters.contains(node.name))
