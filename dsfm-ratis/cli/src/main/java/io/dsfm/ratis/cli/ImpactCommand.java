@@ -92,7 +92,7 @@ final class ImpactCommand extends PastCommand {
                         + fixed.specificationVersion() + " at --from, and any effects of that are listed too");
             }
         } else if (replica.version() != groupVersion && replica.version() <= replacedVersion) {
-            printError("note: the fixed build skips the group's migration to version " + replica.version()
+            printError("note: the fixed build skips any migration to version " + replica.version()
                     + "; if that version's handlers have the bug, start after it: " + replay.position());
         }
         groupVersion = replica.version();

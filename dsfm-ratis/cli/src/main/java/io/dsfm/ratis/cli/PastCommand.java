@@ -140,13 +140,14 @@ abstract class PastCommand extends DsfmCommand implements MachineCall.Listener {
         }
         TextFormat format = replay.build().textFormat();
         ObjectNode event = event("call", input.caller(), OutputText.input(ByteBuffer.wrap(input.bytes()), format));
-        new OutputJson(format).putRequest(event.put("clientId", input.clientId()), input.bytes());
+        new OutputJson(format).putRequest(event.put("clientId", Long.toString(input.clientId())), input.bytes());
         return event;
     }
 
     static String heading(ObjectNode event) {
         String caller = event.get("caller").asText();
-        String anonymous = event.has("clientId") ? "client " + event.get("clientId") : "-";
+        String anonymous =
+                event.has("clientId") ? "client " + event.get("clientId").asText() : "-";
         return event.get("sequence") + "  " + event.get("time").asText() + "  "
                 + (caller.isEmpty() ? anonymous : caller) + "  "
                 + event.get("call").asText();

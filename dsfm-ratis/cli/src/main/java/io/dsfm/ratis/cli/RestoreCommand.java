@@ -92,7 +92,7 @@ final class RestoreCommand extends DsfmCommand {
                 + hex.toHexDigits(restored.digest()));
         if (config.members().size() > 1) {
             print(
-                    "Before starting it, restore the same backup on at least a majority of the nodes. All must report the same digest, and the group id "
+                    "Before starting it, repeat this restore on at least a majority of the nodes. All must report the same digest, and the group id "
                             + hex.toHexDigits(restored.identity()) + ".");
         }
     }

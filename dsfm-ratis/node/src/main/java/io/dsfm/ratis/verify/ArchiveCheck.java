@@ -99,7 +99,7 @@ public final class ArchiveCheck {
         Instant end = Instant.ofEpochMilli(range.throughMillis());
         damage.add(new Finding(
                 "the log has a gap from " + end + " to " + (next == null ? "its end" : next),
-                "only the listed ranges can be restored; the archiver's log says whether it fell behind"));
+                "only the listed ranges can be restored; if no object is damaged, see the archiver's log"));
         return end;
     }
 

@@ -75,7 +75,7 @@ final class BackupReplay implements AutoCloseable {
                     Kind.NOT_THERE, "the backup ends before sequence " + until.sequence() + ": " + reached());
         }
         if (replica.lastIndex() == 0) {
-            throw new RestoreException(Kind.NOT_THERE, "the backup has no inputs up to the restore point");
+            throw new RestoreException(Kind.NOT_THERE, "the restore point is before the group's first input");
         }
         fallbacks.note(provider.variant()).ifPresent(note -> LOG.warn("{}", note));
         return replica;

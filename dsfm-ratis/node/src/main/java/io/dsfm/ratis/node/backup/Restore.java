@@ -55,7 +55,6 @@ public final class Restore {
     /**
      * Creates a restore.
      *
-     * @param config the configuration of the node to restore
      * @param where the name of the configuration file, for messages
      * @param provider the variant that replays the backup's log
      * @param others other versions, needed if the group changed versions after the backup's snapshot
@@ -82,12 +81,9 @@ public final class Restore {
     public record Restored(Origin origin, long index, long sequence, long timestampNanos, long digest, long identity) {}
 
     /**
-     * Restores a backup.
+     * Restores the backup in {@code stream}, which stays open. Messages call it {@code name}.
      *
-     * @param stream the backup; not closed
-     * @param name the backup's file name, for messages
      * @throws ConfigException if the configuration does not match the backup, or the directory is not empty
-     * @throws DamagedDataException if the backup is corrupt
      */
     public Restored run(InputStream stream, Path name)
             throws IOException, ConfigException, DamagedDataException, RestoreException {
