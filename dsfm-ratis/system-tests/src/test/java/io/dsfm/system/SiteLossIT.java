@@ -76,7 +76,7 @@ final class SiteLossIT {
             killLeader();
 
             s3.signal("STOP");
-            assertThat(dsfm("deploy ../buggy.jar --activate -c n1.yaml --deadline 2m"))
+            assertThat(dsfm("deploy ../buggy.jar --activate --no-shadow -c n1.yaml --deadline 2m"))
                     .contains("runs version 2");
             long badCall = json(dsfm("submit PayInterest {} --json -c n1.yaml --deadline 2m"))
                     .get(0)

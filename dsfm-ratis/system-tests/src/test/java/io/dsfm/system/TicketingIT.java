@@ -81,6 +81,7 @@ final class TicketingIT {
             project = created;
             startNodes();
             loadSeats();
+            dsfm("snapshot"); // or the deploy would compare the whole load
             Worker worker = startWorker();
             List<Future<Void>> buyers = BUYERS.stream()
                     .map(buyer -> threads.submit(() -> buy(buyer)))
