@@ -101,7 +101,7 @@ final class ArchiveFeed implements AutoCloseable {
                 .filter(source -> source.status().getLeaderReady())
                 .filter(source -> !source.status().getGroupIdentity().isEmpty())
                 .max(Comparator.comparing((Source source) -> !source.offer.getForeign())
-                        .thenComparing(source -> source.status().getTerm()));
+                        .thenComparingLong(source -> source.status().getTerm()));
     }
 
     /** Explains why there is no leader. */

@@ -68,7 +68,7 @@ final class MemberCommand extends DsfmCommand {
         }
     }
 
-    private abstract static class OfMember extends GroupCommand {
+    abstract static class OfMember extends GroupCommand {
         @Parameters(paramLabel = "NODE", description = "The node id.")
         String node;
     }

@@ -105,7 +105,7 @@ abstract class IndexModelContract {
                     .filter(id -> Indexed.keyOf(version, model.get(id)) != null)
                     .sorted(Comparator.comparing((Integer id) ->
                                     Indexed.keyOf(version, model.get(id)).first())
-                            .thenComparing(id -> model.get(id).length()));
+                            .thenComparingInt(id -> model.get(id).length()));
             assertThat(Note.parseFrom(reply.response()).getText())
                     .as(where)
                     .isEqualTo(expected.toList().toString());
