@@ -66,4 +66,12 @@ public interface Outputs {
      * <p>A fallback is compared like any output, so it must not depend on the exception.
      */
     default void markFailed(Throwable cause) {}
+
+    /**
+     * Internal: reports that this execution is not a result, because it ran into a limit of this JVM. The state machine
+     * has emitted nothing, and is in the state from before the call. DSFM repeats the call, or the group fails it.
+     */
+    default void markAborted(Throwable cause) {
+        throw new IllegalStateException("the call was aborted: " + cause, cause);
+    }
 }

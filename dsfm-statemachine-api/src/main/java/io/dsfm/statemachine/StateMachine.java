@@ -180,4 +180,33 @@ public interface StateMachine {
     default boolean hasBackgroundWork() {
         return false;
     }
+
+    /**
+     * Internal: takes the place of {@link #execute} for an input that the group has decided to fail, because it exceeded a
+     * {@linkplain StateMachineProvider#callTimeLimit limit}. It must run none of the application's code.
+     */
+    default void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+        throw new UnsupportedOperationException("the group has failed this input, but this build cannot: " + getClass());
+    }
+
+    /** Internal: like {@link #failInput}, in place of {@link #onTimer}. */
+    default void failTimer(InputContext context, long timerId, Outputs outputs) {
+        throw new UnsupportedOperationException("the group has failed this timer, but this build cannot: " + getClass());
+    }
+
+    /**
+     * Internal: aborts the call in progress if it keeps too much memory. Another thread calls this every few milliseconds
+     * while a call lasts.
+     *
+     * @return whether the call is being aborted
+     */
+    default boolean watchCall() {
+        return false;
+    }
+
+    /**
+     * Internal: asks the call in progress, if there is one, to end soon. Another thread calls this, and does not wait. An
+     * input or a timer is then undone and {@linkplain Outputs#markAborted has no output}, and a query answers with an error.
+     */
+    default void abortCall() {}
 }

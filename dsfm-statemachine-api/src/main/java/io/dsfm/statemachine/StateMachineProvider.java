@@ -1,5 +1,6 @@
 package io.dsfm.statemachine;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -100,6 +101,14 @@ public interface StateMachineProvider {
      */
     default Class<?> hostedClass() {
         return getClass();
+    }
+
+    /**
+     * Internal: how long a call of a service may take before the group {@linkplain StateMachine#failInput fails} it. With
+     * the default, zero, the group never gives up on a call by itself.
+     */
+    default Duration callTimeLimit() {
+        return Duration.ZERO;
     }
 
     /** Creates an instance in the initial state, which must be the same for every variant and every call. */

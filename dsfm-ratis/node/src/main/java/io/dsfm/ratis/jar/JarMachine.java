@@ -64,6 +64,26 @@ public class JarMachine implements StateMachine, AutoCloseable {
     }
 
     @Override
+    public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+        contextLoader.run(() -> machine.failInput(context, input, outputs));
+    }
+
+    @Override
+    public void failTimer(InputContext context, long timerId, Outputs outputs) {
+        contextLoader.run(() -> machine.failTimer(context, timerId, outputs));
+    }
+
+    @Override
+    public boolean watchCall() {
+        return machine.watchCall();
+    }
+
+    @Override
+    public void abortCall() {
+        machine.abortCall();
+    }
+
+    @Override
     public byte[] readTables(ByteBuffer request) {
         return contextLoader.call(() -> machine.readTables(request));
     }
