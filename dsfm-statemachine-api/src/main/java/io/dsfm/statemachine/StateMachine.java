@@ -186,12 +186,14 @@ public interface StateMachine {
      * {@linkplain StateMachineProvider#callTimeLimit limit}. It must run none of the application's code.
      */
     default void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
-        throw new UnsupportedOperationException("the group has failed this input, but this build cannot: " + getClass());
+        throw new UnsupportedOperationException(
+                "the group has failed this input, but this build cannot: " + getClass());
     }
 
     /** Internal: like {@link #failInput}, in place of {@link #onTimer}. */
     default void failTimer(InputContext context, long timerId, Outputs outputs) {
-        throw new UnsupportedOperationException("the group has failed this timer, but this build cannot: " + getClass());
+        throw new UnsupportedOperationException(
+                "the group has failed this timer, but this build cannot: " + getClass());
     }
 
     /**

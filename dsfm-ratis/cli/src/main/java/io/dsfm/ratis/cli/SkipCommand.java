@@ -30,8 +30,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "skip",
         description = {
-            "Skips an input or timer on which the state machine hangs or throws, on all nodes.",
-            "Every stuck instance is restored from its latest snapshot and replays the log without the input. The input's caller gets an error, and its sequence passes to the next input. Stop the caller first if it would send the input again.",
+            "Skips an input or timer on which the state machine hangs, throws or crashes, on all nodes. A service needs this only if its jar or a node predates the automatic decision.",
+            "Every stuck instance is restored from its latest snapshot and replays the log without the input. The input's caller gets an error, as do retries with its idempotency key, and its sequence passes to the next input. Stop the caller first if it would send the input again without a key.",
             "The group needs no leader, but every voter must answer. Nothing changes if a node that answers may have released a result for the input. Repeat the command if it is interrupted."
         })
 final class SkipCommand extends GroupCommand {
@@ -77,7 +77,8 @@ final class SkipCommand extends GroupCommand {
             throw CommandException.failed(
                     "nothing was skipped, because the input may have a result: " + String.join("; ", objections));
         }
-        objections(nodes, SkipStep.SKIP_INPUT, input);
+        boolean areUpgraded = statuses.stream().allMatch(Status::getSkipsWithKey);
+        objections(nodes, areUpgraded ? SkipStep.SKIP_INPUT_WITH_KEY : SkipStep.SKIP_INPUT, input);
         print("skipped the input: " + describe(input) + "; the stuck instances are being restored");
         Set<String> absent = absent(statuses, member -> true);
         if (!absent.isEmpty()) {
@@ -112,7 +113,7 @@ final class SkipCommand extends GroupCommand {
                         .collect(Collectors.joining("; "));
         throw CommandException.failed(
                 found.isEmpty()
-                        ? "nothing was skipped, because no instance has thrown on that input, or been in it for"
+                        ? "nothing was skipped, because no instance has thrown or crashed on that input, or been in it for"
                                 + " arbiter.stall: sequence=" + sequence + (list.isEmpty() ? "" : "; found: " + list)
                         : "nothing was skipped, because several inputs have had this sequence; choose one with --input: "
                                 + list);

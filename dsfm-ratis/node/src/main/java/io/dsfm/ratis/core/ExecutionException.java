@@ -5,7 +5,7 @@ public final class ExecutionException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
 
-    ExecutionException(String message, Throwable cause) {
+    public ExecutionException(String message, Throwable cause) {
         super(message + ", thrown=" + cause, cause);
     }
 }

@@ -100,5 +100,5 @@ public sealed interface Input {
      * Keeps the request or timer of this entry whose outcome has this position from being executed. No leader writes
      * it: {@link Skips} adds it to an entry that is read, and only a backup stores it.
      */
-    record Skip(long position) implements Input {}
+    record Skip(long position, SkipKind kind) implements Input {}
 }

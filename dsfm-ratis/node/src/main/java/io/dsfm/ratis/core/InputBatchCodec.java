@@ -43,6 +43,8 @@ public final class InputBatchCodec {
     static final byte ACTIVATE = 40;
 
     static final byte ACTIVATE_JAR = 14;
+    static final byte SKIP_INPUT_WITH_KEY = 15;
+    static final byte FAIL_INPUT = 16;
 
     /** Real client ids are positive. */
     static final long NO_CLIENT = 0;
@@ -148,7 +150,7 @@ public final class InputBatchCodec {
         } else if (input instanceof Input.ExpireReplies expire) {
             out.put(EXPIRE_REPLIES).putLong(expire.ageNanos());
         } else if (input instanceof Input.Skip skip) {
-            out.put(SKIP_INPUT).putLong(skip.position());
+            out.put(skip.kind().code).putLong(skip.position());
         } else if (input instanceof Input.Running running) {
             // Older versions decode this, too, as a keep-alive for an unknown session.
             out.put(KEEP_ALIVE).putLong(NO_CLIENT).putLong(running.version());

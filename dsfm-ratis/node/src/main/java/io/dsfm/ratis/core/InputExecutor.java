@@ -4,7 +4,9 @@ import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.StateMachine;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -38,7 +40,7 @@ final class InputExecutor {
     /** The new keys of the inputs that are being announced. */
     private final Set<RequestKey> announcedKeys = new HashSet<>();
     /** The positions that the current entry skips. */
-    private final Set<Long> skips = new HashSet<>();
+    private final Map<Long, SkipKind> skips = new HashMap<>();
 
     /** When the leader should ask for a background step. Only whether there is such a time affects execution. */
     private long stepNanos = TimerTable.NO_DEADLINE;
@@ -74,15 +76,33 @@ final class InputExecutor {
     }
 
     void skip(Input.Skip skip) {
-        skips.add(skip.position());
+        skips.put(skip.position(), skip.kind());
     }
 
     boolean hasSkips() {
         return !skips.isEmpty();
     }
 
+    private @Nullable SkipKind nextSkip() {
+        return hasSkips() ? skips.get(cursor.position() + 1) : null;
+    }
+
+    /** Whether the next call has no result. One that the group has failed does have one. */
     private boolean isNextSkipped() {
-        return hasSkips() && skips.contains(cursor.position() + 1);
+        return nextSkip() != null && nextSkip() != SkipKind.FAIL;
+    }
+
+    /**
+     * Precedes an attempt to execute a call, and returns whether to fail the call instead. A repeated attempt counts as a
+     * replay, for which a service has wider limits.
+     *
+     * @param aborted why the previous attempt was aborted; null before the first
+     */
+    private boolean beginAttempt(@Nullable Throwable aborted, boolean isReplyDue) {
+        boolean isFailed = calls.isFailed(aborted) || nextSkip() == SkipKind.FAIL;
+        cursor.isRepeated = aborted != null && !isFailed;
+        output.begin(isReplyDue);
+        return isFailed;
     }
 
     /**
@@ -117,7 +137,7 @@ final class InputExecutor {
                         bytes,
                         ahead.offset(),
                         ahead.length(),
-                        cursor.isReplay());
+                        cursor.isReplay);
                 if (next % settings.get().digestInterval() == 0) {
                     return count + 1; // a digest may follow
                 }
@@ -152,9 +172,13 @@ final class InputExecutor {
             listener.onOutcome(other);
         } else {
             cursor.nextInput(submit.clientId(), submit.caller());
-            output.begin(true);
             calls.onEnter(MachineCall.Kind.INPUT);
-            slot.execute(cursor, view.slice(submit.offset(), submit.length()), output);
+            Throwable aborted = null;
+            do {
+                boolean isFailed = beginAttempt(aborted, true);
+                slot.execute(cursor, view.slice(submit.offset(), submit.length()), isFailed, output);
+                aborted = output.aborted();
+            } while (aborted != null);
             calls.onExit();
             onExecuted(submit, Objects.requireNonNull(session), inputDigest, listener);
         }
@@ -184,12 +208,17 @@ final class InputExecutor {
         }
         RequestKey key = submit.key();
         if (submit.skip() || isNextSkipped()) {
+            if (key != null && nextSkip() == SkipKind.SKIP_WITH_KEY) {
+                keys.add(KeyRecord.ofSkipped(key, cursor.index(), cursor.timestampNanos(), inputDigest));
+            }
             return consumed(OutcomeKind.SKIPPED, submit, session, skipped(number, null));
         }
         if (key != null) {
             Response first = keys.find(key);
             if (first != null && first.inputDigest() == inputDigest) {
-                return consumed(OutcomeKind.KEY_REPEATED, submit, session, first.repeatedAs(number, cursor.index()));
+                return first.isSkipped()
+                        ? consumed(OutcomeKind.SKIPPED, submit, session, skipped(number, null))
+                        : consumed(OutcomeKind.KEY_REPEATED, submit, session, first.repeatedAs(number, cursor.index()));
             }
             if (first != null || keys.room() <= 0) {
                 OutcomeKind refusal = first != null ? OutcomeKind.KEY_REUSED : OutcomeKind.KEY_TABLE_FULL;
@@ -311,26 +340,45 @@ final class InputExecutor {
             }
             boolean isStep = timer.timerId() == STEP_ID && stepNanos != TimerTable.NO_DEADLINE;
             if (isNextSkipped()) {
-                if (isStep) { // the next step would hang as well, so leave time to activate another version
-                    timers.schedule(STEP_ID, cursor.timestampNanos() + SKIPPED_STEP_PAUSE_NANOS);
+                if (isStep) {
+                    pauseSteps();
                 }
                 listener.onOutcome(ofTimer(OutcomeKind.SKIPPED, timer, null));
                 continue;
             }
             cursor.nextInput(InputContext.NO_CLIENT, "");
-            output.begin(false);
             calls.onEnter(MachineCall.Kind.TIMER);
             long startNanos = isStep ? stepClock.getAsLong() : 0;
-            byte[] encoded = slot.onTimer(cursor, timer, output);
+            boolean isFailed = executeTimer(timer);
+            if (isStep && isFailed) {
+                pauseSteps();
+            }
             if (isStep) {
                 askForWork();
                 stepNanos = Math.max(
                         stepNanos, cursor.timestampNanos() + STEP_TIME_DIVISOR * (stepClock.getAsLong() - startNanos));
             }
             calls.onExit();
-            Response response = cursor.respond(timer.timerId(), 0, encoded);
+            Response response = cursor.respond(timer.timerId(), 0, output.toByteArray());
             listener.onOutcome(ofTimer(OutcomeKind.TIMER_FIRED, timer, response));
         }
+    }
+
+    /** Returns whether the group has failed the timer. */
+    private boolean executeTimer(TimerTable.Timer timer) {
+        Throwable aborted = null;
+        boolean isFailed;
+        do {
+            isFailed = beginAttempt(aborted, false);
+            slot.onTimer(cursor, timer, isFailed, output);
+            aborted = output.aborted();
+        } while (aborted != null);
+        return isFailed;
+    }
+
+    /** The next step would hang as well, so this leaves time to activate another version. */
+    private void pauseSteps() {
+        timers.schedule(STEP_ID, cursor.timestampNanos() + SKIPPED_STEP_PAUSE_NANOS);
     }
 
     private Outcome ofTimer(OutcomeKind kind, TimerTable.Timer timer, @Nullable Response response) {

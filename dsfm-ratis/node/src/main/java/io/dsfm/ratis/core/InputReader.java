@@ -168,7 +168,9 @@ public final class InputReader {
             case CHANGE_SETTINGS, CHANGE_KEY_LIMITS, InputBatchCodec.CHANGE_COMPACT_KEY_LIMITS -> readChange(kind);
             case CHECKPOINT -> new Input.Checkpoint(in.getLong(), in.getLong());
             case InputBatchCodec.EXPIRE_REPLIES -> new Input.ExpireReplies(in.getLong());
-            case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong());
+            case InputBatchCodec.SKIP_INPUT -> new Input.Skip(in.getLong(), SkipKind.SKIP);
+            case InputBatchCodec.SKIP_INPUT_WITH_KEY -> new Input.Skip(in.getLong(), SkipKind.SKIP_WITH_KEY);
+            case InputBatchCodec.FAIL_INPUT -> new Input.Skip(in.getLong(), SkipKind.FAIL);
             case InputBatchCodec.ACTIVATE_JAR -> new Input.Activate(in.getInt(), in.getInt(), in.getLong());
             case ACTIVATE -> new Input.Activate(in.getInt(), in.getInt());
             default -> throw damaged("unknown kind of input " + kind);

@@ -16,6 +16,12 @@ record KeyRecord(RequestKey key, Response first) {
 
     private static final int HEADER_BYTES = 60;
 
+    /** Records that an operator has skipped the key's first request, which therefore has no sequence and no output. */
+    static KeyRecord ofSkipped(RequestKey key, long index, long timestampNanos, long inputDigest) {
+        byte[] output = {};
+        return new KeyRecord(key, new Response(0, index, 0, timestampNanos, inputDigest, Digest64.of(output), output));
+    }
+
     static KeyRecord readFixed(DataInputStream in) throws IOException {
         RequestKey key = new RequestKey(in.readLong(), in.readLong());
         long inputDigest = in.readLong();

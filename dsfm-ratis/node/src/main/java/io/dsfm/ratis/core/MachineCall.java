@@ -1,5 +1,7 @@
 package io.dsfm.ratis.core;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * One call of a state machine.
  *
@@ -27,11 +29,25 @@ public record MachineCall(Kind kind, long term, long index, long position, long 
 
         default void onEnter(Kind kind) {}
 
-        /** May throw, which leaves the replica unusable. */
+        /**
+         * Precedes each attempt to execute an input or a timer. May block, and may throw like {@link #onExit}.
+         *
+         * @param aborted why the previous attempt was {@linkplain Output#markAborted aborted}; null before the first
+         * @return whether the group has failed the call since its entry was read
+         */
+        default boolean isFailed(@Nullable Throwable aborted) {
+            if (aborted != null) {
+                throw new ExecutionException(
+                        "the call cannot finish in this process: " + aborted.getMessage(), aborted);
+            }
+            return false;
+        }
+
+        /** May block. May throw, which leaves the replica unusable. */
         default void onExit() {}
     }
 
-    /** Whether an operator can {@linkplain Skips skip} the call. */
+    /** Whether the call can be {@linkplain Skips skipped}. */
     public boolean isSkippable() {
         return kind == Kind.INPUT || kind == Kind.TIMER;
     }

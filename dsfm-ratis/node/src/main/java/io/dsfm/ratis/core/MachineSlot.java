@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class MachineSlot {
 
+    /** In a service's reason for rejecting a state. A host process passes on nothing but that text. */
+    private static final String MIGRATION_EXCEEDED = "the migration exceeded a limit";
+    /** A service allows each further attempt four times as long. */
+    private static final int MIGRATION_ATTEMPTS_MAX = 6;
+
     private StateMachine machine;
     private @Nullable Revertible revertible;
     private @Nullable PipelinedMachine pipelined;
@@ -37,6 +42,9 @@ final class MachineSlot {
 
     /** The machine whose switch in place the current rollback has undone, and which has yet to be told. */
     private @Nullable StateMachine switchedBack;
+
+    /** The last activation, if its migration exceeded a limit here. It may have stayed within it on the leader. */
+    private Input.@Nullable Activate exceeded;
 
     /** A machine and the version that it ran until the entry at {@code index}. */
     private record Replaced(StateMachine machine, int version, long index) {}
@@ -254,11 +262,16 @@ final class MachineSlot {
         }
     }
 
-    void execute(ReplicaCursor context, ByteBuffer input, Output output) {
+    /** Executes an input or, if the group has failed it, gets the output of that failure. */
+    void execute(ReplicaCursor context, ByteBuffer input, boolean isFailed, Output output) {
         announceEra(machine, context);
         context.isEraNew = false;
         try {
-            machine.execute(context, input, output);
+            if (isFailed) {
+                machine.failInput(context, input, output);
+            } else {
+                machine.execute(context, input, output);
+            }
             output.finish();
         } catch (Throwable e) {
             throw failure(
@@ -268,12 +281,16 @@ final class MachineSlot {
         }
     }
 
-    byte[] onTimer(ReplicaCursor context, TimerTable.Timer timer, Output output) {
+    void onTimer(ReplicaCursor context, TimerTable.Timer timer, boolean isFailed, Output output) {
         announceEra(machine, context);
         context.isEraNew = false;
         try {
-            machine.onTimer(context, timer.timerId(), output);
-            return output.end();
+            if (isFailed) {
+                machine.failTimer(context, timer.timerId(), output);
+            } else {
+                machine.onTimer(context, timer.timerId(), output);
+            }
+            output.finish();
         } catch (Throwable e) {
             throw failure(
                     "the state machine threw on a timer: " + at(context) + ", timerId=" + timer.timerId()
@@ -312,15 +329,30 @@ final class MachineSlot {
 
     private void switchVersion(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
         requireVersion(activate.from());
+        exceeded = null;
         if (version == activate.to() || jars.conflicts(activate.to(), activate.jar())) {
             return;
         }
         changeJars(jars.after(activate, context.index()), undo);
-        Replaced before = new Replaced(machine, version, context.index());
         if (versions.canSwitchInPlace(version, activate.to())) {
-            activateInPlace(before, activate.to(), undo);
+            activateInPlace(new Replaced(machine, version, context.index()), activate.to(), undo);
             return;
         }
+        migrate(activate, context, undo);
+    }
+
+    /** Repeats a migration that exceeded a limit here, if the log says that its version runs. */
+    void repeatMigration(int running, ReplicaCursor context, UndoLog undo) {
+        for (int attempts = 1; attempts < MIGRATION_ATTEMPTS_MAX; attempts++) {
+            if (exceeded == null || exceeded.from() != version || exceeded.to() != running) {
+                return;
+            }
+            migrate(exceeded, context, undo);
+        }
+    }
+
+    private void migrate(Input.Activate activate, ReplicaCursor context, UndoLog undo) {
+        Replaced before = new Replaced(machine, version, context.index());
         StateMachine next = convert(activate, context);
         if (next == null) {
             if (replaced.stream().anyMatch(one -> one.version == activate.to())) {
@@ -379,6 +411,7 @@ final class MachineSlot {
             StateMachine standby = versions.takeStandby(activate.to(), entry, context.chain.last());
             return standby == null ? versions.convert(machine, activate.from(), activate.to()) : standby;
         } catch (IOException e) {
+            exceeded = String.valueOf(e.getMessage()).contains(MIGRATION_EXCEEDED) ? activate : null;
             return null;
         } catch (MachineLostException | VersionException e) {
             throw e;

@@ -61,6 +61,7 @@ public final class Output implements Outputs {
     private @Nullable RuntimeException misuse;
 
     private @Nullable Throwable failure;
+    private @Nullable Throwable aborted;
 
     /** Creates a collector that accepts up to {@code bytesMax} bytes of output per input. */
     public Output(int bytesMax, Timers timers) {
@@ -79,6 +80,7 @@ public final class Output implements Outputs {
         isOpen = true;
         misuse = null;
         failure = null;
+        aborted = null;
         replyLength = NO_REPLY;
         eventCount = 0;
         timerCount = 0;
@@ -152,14 +154,32 @@ public final class Output implements Outputs {
         return failure;
     }
 
-    /** Ends the input and returns the encoded output. */
+    @Override
+    public void markAborted(Throwable cause) {
+        requireOpen();
+        aborted = cause;
+        isOpen = false;
+    }
+
+    /** Returns why the last execution has no output, or null if it has one. */
+    public @Nullable Throwable aborted() {
+        return aborted;
+    }
+
+    /** Ends the input and returns the encoded output. Throws if the execution was aborted. */
     public byte[] end() {
+        if (aborted != null) {
+            throw new IllegalStateException("the call was aborted: " + aborted.getMessage(), aborted);
+        }
         finish();
         return toByteArray();
     }
 
     void finish() {
         isOpen = false;
+        if (aborted != null) {
+            return;
+        }
         if (misuse != null) {
             throw new IllegalStateException(
                     "the state machine violated its contract and swallowed the exception: " + misuse.getMessage(),

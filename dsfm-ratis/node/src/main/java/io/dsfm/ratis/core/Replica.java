@@ -170,6 +170,7 @@ public final class Replica implements AutoCloseable {
             keys.limit(change.limits(), cursor.timestampNanos());
         } else if (input instanceof Input.Running running) {
             int before = version();
+            slot.repeatMigration(running.version(), cursor, undo);
             slot.continueWith(running.version(), cursor.sequence() == 0, cursor.index(), undo);
             if (version() != before) {
                 inputs.askForWork();

@@ -33,6 +33,8 @@ final class ReplicaCursor implements InputContext {
     boolean isEraNew;
     /** Not replicated state, so snapshots and rollbacks leave it alone. */
     boolean isReplay = true;
+    /** Whether the current call is being attempted again, after it was aborted. Not replicated state either. */
+    boolean isRepeated;
 
     ReplicaCursor(IntSupplier activeVersion) {
         this.activeVersion = activeVersion;
@@ -133,7 +135,7 @@ final class ReplicaCursor implements InputContext {
 
     @Override
     public boolean isReplay() {
-        return isReplay;
+        return isReplay || isRepeated;
     }
 
     @Override

@@ -1,44 +1,73 @@
 package io.dsfm.ratis.core;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The inputs and timers that an operator has told a node to skip. The log cannot say so, because a stuck group may have
- * no leader. Instead, every reader of the log {@linkplain #apply adds} the skips to the entries that it reads.
+ * The inputs and timers that must not be executed, because an operator or a {@link LimitVote} has decided so. The log
+ * cannot say so, because a stuck group may have no leader. Instead, every reader of the log {@linkplain #apply adds} the
+ * skips to the entries that it reads.
  *
- * <p>A skip has two phases. A node first <i>holds</i> the input: it promises never to accept an outcome for it. Once all
- * voters hold it, the skip becomes <i>final</i>.
+ * <p>An operator's skip has two phases. A node first <i>holds</i> the input: it promises never to accept an outcome for
+ * it. Once all voters hold it, the skip becomes <i>final</i>.
  *
  * <p>Threading: immutable.
  */
-public record Skips(List<Skip> all) {
+public final class Skips {
 
     public static final Skips NONE = new Skips(List.of());
 
+    private static final String HOLD = "hold";
     private static final Pattern LINE =
-            Pattern.compile("(skip|hold) term=(\\d{1,18}) index=(\\d{1,18}) position=(\\d{1,18}) sequence=(\\d{1,18})");
+            Pattern.compile("([a-z-]+) term=(\\d{1,18}) index=(\\d{1,18}) position=(\\d{1,18}) sequence=(\\d{1,18})");
 
     /**
      * One input. A term and a position identify it in every log, whereas a truncation may give its sequence to another.
      *
-     * @param sequence the sequence that it would have had, which passes to the next input
+     * @param kind null while the input is only held
      */
-    public record Skip(long term, long index, long position, long sequence, boolean isFinal) {
+    public record Skip(
+            long term,
+            long index,
+            long position,
+            long sequence,
+            @Nullable SkipKind kind) {
+
+        public boolean isFinal() {
+            return kind != null;
+        }
+
+        public Skip as(SkipKind decided) {
+            return new Skip(term, index, position, sequence, decided);
+        }
 
         @Override
         public String toString() {
-            return (isFinal ? "skip" : "hold") + " term=" + term + " index=" + index + " position=" + position
+            return (kind == null ? HOLD : kind.word) + " term=" + term + " index=" + index + " position=" + position
                     + " sequence=" + sequence;
         }
     }
 
-    public Skips {
-        all = List.copyOf(all);
+    private record Id(long term, long position) {}
+
+    private final List<Skip> all;
+    private final Map<Id, Skip> byId = new LinkedHashMap<>();
+    // Skips are kept for ever. These two bounds spare new entries a search.
+    private final long lastIndex;
+    private final long lastPosition;
+
+    public Skips(List<Skip> all) {
+        this.all = List.copyOf(all);
+        all.forEach(skip -> byId.put(new Id(skip.term, skip.position), skip));
+        lastIndex = all.stream().mapToLong(Skip::index).max().orElse(0);
+        lastPosition = all.stream().mapToLong(Skip::position).max().orElse(0);
     }
 
     /** Reads the text that {@link #toString} writes, or throws {@link IllegalArgumentException}. */
@@ -56,19 +85,38 @@ public record Skips(List<Skip> all) {
                 Long.parseLong(fields.group(3)),
                 Long.parseLong(fields.group(4)),
                 Long.parseLong(fields.group(5)),
-                fields.group(1).equals("skip"));
+                fields.group(1).equals(HOLD) ? null : parseKind(fields.group(1)));
+    }
+
+    private static SkipKind parseKind(String word) {
+        return Arrays.stream(SkipKind.values())
+                .filter(kind -> kind.word.equals(word))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("an unknown kind of skip: '" + word + "'"));
+    }
+
+    /** Returns the skips and holds, oldest first. */
+    public List<Skip> all() {
+        return all;
+    }
+
+    /** Returns the highest position that is skipped or held, or 0. */
+    public long lastPosition() {
+        return lastPosition;
     }
 
     public @Nullable Skip find(long term, long position) {
-        return all.stream()
-                .filter(skip -> skip.term == term && skip.position == position)
-                .findFirst()
-                .orElse(null);
+        return byId.get(new Id(term, position));
+    }
+
+    /** Returns null unless the input's skip is final. */
+    public @Nullable SkipKind kindOf(long term, long position) {
+        Skip known = find(term, position);
+        return known == null ? null : known.kind;
     }
 
     public boolean isFinal(long term, long position) {
-        Skip known = find(term, position);
-        return known != null && known.isFinal;
+        return kindOf(term, position) != null;
     }
 
     /** Adds a skip, or makes a hold final. */
@@ -84,23 +132,24 @@ public record Skips(List<Skip> all) {
     /** Removes the hold on an input. A final skip stays. */
     public Skips withoutHold(Skip input) {
         return new Skips(all.stream()
-                .filter(skip -> skip.isFinal || skip.term != input.term || skip.position != input.position)
+                .filter(skip -> skip.isFinal() || skip.term != input.term || skip.position != input.position)
                 .toList());
     }
 
     /** Returns the first position of a run whose outcome must not become a result, or 0. */
     public long firstForbidden(OutcomeRun run) {
-        long first = 0;
-        for (int i = 0; i < all.size(); i++) {
-            Skip skip = all.get(i);
-            boolean isInRun = skip.term == run.term()
-                    && skip.position >= run.firstPosition()
-                    && skip.position <= run.lastPosition();
-            if (isInRun && run.kind() != OutcomeKind.SKIPPED && (first == 0 || skip.position < first)) {
-                first = skip.position;
+        long through = Math.min(run.lastPosition(), lastPosition);
+        for (long position = run.firstPosition(); position <= through; position++) {
+            Skip skip = find(run.term(), position);
+            if (skip != null && !isOutcomeOf(skip, run)) {
+                return position;
             }
         }
-        return first;
+        return 0;
+    }
+
+    private static boolean isOutcomeOf(Skip skip, OutcomeRun run) {
+        return skip.kind == SkipKind.FAIL ? run.isFallback() : run.kind() == OutcomeKind.SKIPPED;
     }
 
     /** Returns the entry with an {@link Input.Skip} for each of its final skips. */
@@ -112,10 +161,10 @@ public record Skips(List<Skip> all) {
     /** Like {@link #apply(InputBatch)}, for the bytes of an entry. */
     public byte[] apply(long term, long index, byte[] entry) {
         byte[] bytes = entry;
-        for (int i = 0; i < all.size(); i++) {
+        for (int i = 0; i < all.size() && index <= lastIndex; i++) {
             Skip skip = all.get(i);
-            if (skip.isFinal && skip.term == term && skip.index == index) {
-                bytes = InputBatchCodec.prepend(new Input.Skip(skip.position), bytes);
+            if (skip.kind != null && skip.term == term && skip.index == index) {
+                bytes = InputBatchCodec.prepend(new Input.Skip(skip.position, skip.kind), bytes);
             }
         }
         return bytes;

@@ -165,11 +165,15 @@ final class Host {
         context.isReplay = (flags & MessageType.REPLAY_FLAG) != 0;
         context.caller = (flags & MessageType.CALLER_FLAG) == 0 ? "" : message.readPrefixedText();
         output.begin(!isTimer);
-        if (isTimer) {
-            context.clientId = InputContext.NO_CLIENT;
+        context.clientId = isTimer ? InputContext.NO_CLIENT : id;
+        boolean isFailed = (flags & MessageType.FAILED_FLAG) != 0;
+        if (isTimer && isFailed) {
+            machine.failTimer(context, id, output);
+        } else if (isTimer) {
             machine.onTimer(context, id, output);
+        } else if (isFailed) {
+            machine.failInput(context, message.body().slice().asReadOnlyBuffer(), output);
         } else {
-            context.clientId = id;
             machine.execute(context, message.body().slice().asReadOnlyBuffer(), output);
         }
         byte[] encoded = output.end();

@@ -69,6 +69,9 @@ public enum MessageType {
     /** In the flags of {@link #EXECUTE}: the caller precedes the input. Set only for a host that accepted it. */
     public static final int CALLER_FLAG = 8;
 
+    /** In the flags of {@link #EXECUTE} and {@link #TIMER}: the group has failed the call. Set only for a service. */
+    public static final int FAILED_FLAG = 16;
+
     private static final @Nullable MessageType[] BY_CODE = new @Nullable MessageType[Byte.MAX_VALUE];
 
     static {

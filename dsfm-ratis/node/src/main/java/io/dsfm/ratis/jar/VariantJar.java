@@ -8,6 +8,7 @@ import io.dsfm.statemachine.VersionDifference;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +163,11 @@ public final class VariantJar implements StateMachineProvider {
     @Override
     public int requiredOutputBytes() {
         return contextLoader.call(provider::requiredOutputBytes);
+    }
+
+    @Override
+    public Duration callTimeLimit() {
+        return provider.callTimeLimit();
     }
 
     @Override

@@ -317,6 +317,7 @@ public final class DsfmNode implements AutoCloseable {
         boolean hasFailed = previous == NodeState.FAILED;
         long deadlineNanos = System.nanoTime() + config.timeouts().shutdown().toNanos();
         if (!hasFailed) {
+            parts.calls.onShutdown();
             transferLeadership(deadlineNanos);
         }
         parts.ports.closeApi(Duration.ofNanos(hasFailed ? 0 : Math.max(0, deadlineNanos - System.nanoTime())));

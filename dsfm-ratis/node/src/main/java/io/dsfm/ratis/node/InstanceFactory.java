@@ -8,8 +8,10 @@ import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.log.SlowCallStore;
 import io.dsfm.ratis.node.snapshot.SnapshotStore;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.replica.VersionedReplicas;
@@ -45,6 +47,8 @@ final class InstanceFactory {
             InstalledBuilds builds,
             SnapshotStore store,
             EntryFeed feed,
+            SlowCallStore slowCalls,
+            LastCalls lastCalls,
             DigestSchedule digests,
             Fatal fatal)
             throws ConfigException {
@@ -54,7 +58,15 @@ final class InstanceFactory {
             for (Part part : parts) {
                 Wake wake = new Wake(config.threads().idle().pause());
                 instances.add(new Instance(
-                        instances.size(), part.provider(), part.profile(), part.replicas(), feed, wake, fatal));
+                        instances.size(),
+                        part.provider(),
+                        part.profile(),
+                        part.replicas(),
+                        feed,
+                        slowCalls,
+                        lastCalls,
+                        wake,
+                        fatal));
             }
         } catch (RuntimeException | Error e) {
             parts.forEach(Part::discard);

@@ -326,7 +326,7 @@ final class NodeBackend implements NodeService {
     @Override
     public CompletableFuture<String> skip(SkipRequest request) {
         return parts.join.isParticipating()
-                ? parts.skips.onRequest(request)
+                ? parts.calls.skips.onRequest(request)
                 : CompletableFuture.failedFuture(new RefusedException(
                         RefusalReason.FAILED, "this node has no data, so it does not know what it has released"));
     }

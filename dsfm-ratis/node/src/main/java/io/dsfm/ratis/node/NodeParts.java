@@ -28,7 +28,6 @@ import io.dsfm.ratis.node.instance.DigestSchedule;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.SlowDigestWarning;
-import io.dsfm.ratis.node.instance.StallWatch;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
 import io.dsfm.ratis.node.log.EntryFeed;
@@ -43,7 +42,6 @@ import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
 import io.dsfm.ratis.node.release.ResultPublisher;
-import io.dsfm.ratis.node.release.SkipAgent;
 import io.dsfm.ratis.node.request.KeySupport;
 import io.dsfm.ratis.node.results.StreamAgent;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
@@ -108,7 +106,7 @@ final class NodeParts {
     final DigestSchedule digests;
     final Execution execution;
     final Snapshots snapshots;
-    final SkipAgent skips;
+    final CallWatch calls;
     final SnapshotLoader restore;
     final VersionArchive archive;
     final VersionChange versions;
@@ -136,7 +134,6 @@ final class NodeParts {
     private final OldestData oldest;
     private final Eraser eraser;
     private final KeySupport expirySupport;
-    private final List<StallWatch> stallWatches;
 
     /** Set by {@link #start}. */
     volatile Shadows shadows = Shadows.NONE;
@@ -199,11 +196,11 @@ final class NodeParts {
                         .purgeableThrough(transfers.purgeableThrough(archives.purgeableThrough(index)))),
                 snapshotProblems,
                 () -> {});
-        skips = new SkipAgent(execution, stored.raft().path(), stored.skips(), store::latestIndex, recovery::watermark);
         versions = new VersionChange(execution, snapshots, store, dataVersion, archive, builds, directory);
 
         // Coordination with the other nodes
         peers = new PeerParts(this, stored, rules.lease(), onRemoved, fatal);
+        calls = new CallWatch(this, peers, stored);
         peerEvents = new PeerEvents(this, peers, lifecycle, fatal);
         leadership =
                 new Leadership(log, members, execution, rules, peers.followers, peers.catchUp::leaderId, lifecycle);
@@ -228,10 +225,6 @@ final class NodeParts {
         oldest = new OldestData(store, execution, clock::now);
         eraser = new Eraser(oldest, snapshots, log, this::expireReplies);
         expirySupport = keySupport(4, () -> false);
-        stallWatches = execution.instances().stream()
-                .map(instance -> new StallWatch(
-                        instance, execution.feed(), config.arbiter().stall()))
-                .toList();
         LocalHealth health = new LocalHealth(execution, directory.toFile(), tls, config.api(), ports::isApiOpen);
         readiness = new Readiness(lifecycle, log, execution, snapshots, recovery, peers.catchUp, health);
 
@@ -261,7 +254,8 @@ final class NodeParts {
 
     private Execution createExecution(ReleaseRules rules) throws ConfigException {
         EntryFeed feed = new EntryFeed(builds.instances() + 1, log.reader()); // + 1: the release agent
-        List<Instance> instances = InstanceFactory.create(config, builds, store, feed, digests, fatal);
+        List<Instance> instances = InstanceFactory.create(
+                config, builds, store, feed, stored.slowCalls(), stored.lastCalls(), digests, fatal);
         DivergenceAlarm alarm = new DivergenceAlarm(
                 config.node(),
                 instances.size(),
@@ -380,7 +374,6 @@ final class NodeParts {
             jarAndCallerSupport.remember();
             erasure.ifPresent(limits -> expirySupport.remember());
             if (!execution.isRestoring()) { // until then, the snapshot is unverified and no instance is trusted
-                stallWatches.forEach(watch -> watch.tick(System.nanoTime()));
                 versions.run();
                 Optional.ofNullable(surroundings.tls()).ifPresent(NodeTls::poll);
                 housekeeping.run();
@@ -443,7 +436,7 @@ final class NodeParts {
             eraser.stop();
             deployment.stop();
             snapshots.close();
-            skips.close();
+            calls.close();
             shadows.stop();
             inputPath.stop();
             peers.ticker.stop();

@@ -63,8 +63,12 @@ final class NodePorts {
                 () -> status.glance().join(),
                 parts.execution::executedOfLog,
                 parts.archives);
-        BackupSender sender =
-                new BackupSender(source, () -> backupOrigin(parts), () -> durableCommitIndex(parts), BACKUP_TIMEOUT);
+        BackupSender sender = new BackupSender(
+                source,
+                () -> backupOrigin(parts),
+                () -> durableCommitIndex(parts),
+                parts.calls::mayYetFail,
+                BACKUP_TIMEOUT);
         backups = sender;
         NodeBackend backend = new NodeBackend(parts, status, sender, compatibility);
         HostPort address = config.listening().clientAddress();

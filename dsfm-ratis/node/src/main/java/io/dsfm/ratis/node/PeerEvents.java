@@ -3,6 +3,7 @@ package io.dsfm.ratis.node;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.coordination.FallbackMessages;
+import io.dsfm.ratis.node.coordination.LimitProtocol;
 import io.dsfm.ratis.node.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.coordination.Ticker;
 import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
@@ -105,8 +106,8 @@ final class PeerEvents implements PeerListener {
             // A new leader may have truncated the log without appending anything to execute.
             parts.execution.onEntriesOf(parts.log.term());
             housekeeping.run();
-            peers.poison.tick(peers.changes.othersAndNewcomer());
         }
+        parts.calls.tick();
     }
 
     private NodeState sampleState() {
@@ -156,7 +157,7 @@ final class PeerEvents implements PeerListener {
                 parts.surroundings.network().hasHeardCallers());
         if (hasJoined) {
             peers.membership.follow(); // enables or disables elections, before any entry can change the members
-            peers.poison.onJoined();
+            parts.calls.poison.onJoined();
             peers.appendGate.open();
         }
         if (isElectionDeferred && canLeadAlone() && parts.log.isStarted()) {
@@ -183,8 +184,11 @@ final class PeerEvents implements PeerListener {
         if (JarProtocol.isRequest(body)) {
             return parts.jarPeers.onRequest(body);
         }
+        if (LimitProtocol.isRequest(body)) {
+            return parts.calls.onQuestion(body);
+        }
         if (PoisonProtocol.isRequest(body)) {
-            return peers.poison.onRequest(from, body);
+            return parts.calls.poison.onRequest(from, body);
         }
         return FallbackMessages.isRequest(body)
                 ? peers.fallbacks.onRequest(from, body)
@@ -225,12 +229,13 @@ final class PeerEvents implements PeerListener {
     public void onLinkUp(String node) {
         peers.followers.onLinkUp(node);
         peers.rivals.onMet(node);
-        peers.poison.send(node);
+        parts.calls.votes.onLinkUp(node);
+        parts.calls.poison.send(node);
     }
 
     @Override
     public void onLinkDown(String node) {
         peers.followers.onLinkDown(node);
-        peers.poison.onLinkDown(node);
+        parts.calls.poison.onLinkDown(node);
     }
 }

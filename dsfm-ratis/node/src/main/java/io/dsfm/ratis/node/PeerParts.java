@@ -5,7 +5,6 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.node.coordination.CatchUpProtocol;
 import io.dsfm.ratis.node.coordination.FallbackProtocol;
 import io.dsfm.ratis.node.coordination.JoinProtocol;
-import io.dsfm.ratis.node.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.coordination.ProgressAdapter;
 import io.dsfm.ratis.node.coordination.ProgressProtocol;
 import io.dsfm.ratis.node.coordination.ProgressSender;
@@ -57,7 +56,6 @@ final class PeerParts {
     final Rivals rivals;
     final SnapshotProtocol snapshotPolls;
     final FallbackProtocol fallbacks;
-    final PoisonProtocol poison;
     final Ticker ticker;
 
     private final ScheduledExecutorService executor =
@@ -104,12 +102,6 @@ final class PeerParts {
         snapshotPolls = new SnapshotProtocol(network, log, execution, parts.snapshots, followers);
         fallbacks = new FallbackProtocol(node, members, network, log, execution);
         execution.release().fallbacks().connect(fallbacks);
-        poison = new PoisonProtocol(
-                network,
-                execution,
-                parts.skips,
-                join::isParticipating,
-                () -> members.list().isObserver(node));
 
         ticker = new Ticker(executor, division, fatal);
         if (join.isParticipating()) {

@@ -50,7 +50,8 @@ record StatusSections(NodeParts parts, LogCompatibility compatibility) {
         status.setSpecificationVersion(parts.versions.version())
                 .setSnapshotIndex(parts.store.latestIndex())
                 .setSnapshotTrouble(parts.snapshotProblems.describe())
-                .addAllSkippedInputs(parts.skips.status());
+                .addAllSkippedInputs(parts.calls.skips.status())
+                .setSkipsWithKey(true);
         String missing = parts.versions.missing();
         if (!missing.isEmpty()) {
             status.addWarnings(missing);

@@ -8,12 +8,15 @@ import io.dsfm.ratis.core.JoinStatus;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.disk.BootId;
 import io.dsfm.ratis.disk.DiskFault;
 import io.dsfm.ratis.node.election.VoteBackupFile;
 import io.dsfm.ratis.node.election.VoteFileRepair;
+import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.join.JoinCoordinator;
 import io.dsfm.ratis.node.join.JoinStateLoader;
 import io.dsfm.ratis.node.log.SkipFile;
+import io.dsfm.ratis.node.log.SlowCallStore;
 import io.dsfm.ratis.node.membership.MemberListFile;
 import io.dsfm.ratis.node.membership.Members;
 import io.dsfm.ratis.node.recovery.RecoveryState;
@@ -43,6 +46,8 @@ record StoredState(
         JoinCoordinator join,
         VoteBackupFile votes,
         Skips skips,
+        SlowCallStore slowCalls,
+        LastCalls lastCalls,
         boolean isNonVoter,
         Watermark missing) {
 
@@ -77,8 +82,21 @@ record StoredState(
                     config, directory, joinState, isJoining, recovery, network::refusal, firstRequestId);
             VoteBackupFile votes = VoteBackupFile.start(directory, raft.segments());
             Skips skips = SkipFile.read(raft.path());
+            SlowCallStore slowCalls = SlowCallStore.open(raft.path());
+            LastCalls lastCalls = LastCalls.open(directory, config.instances().size(), BootId.read());
             boolean isNonVoter = isJoining || joinState.admittedAt() != null;
-            return new StoredState(config, directory, members, recovery, join, votes, skips, isNonVoter, missing);
+            return new StoredState(
+                    config,
+                    directory,
+                    members,
+                    recovery,
+                    join,
+                    votes,
+                    skips,
+                    slowCalls,
+                    lastCalls,
+                    isNonVoter,
+                    missing);
         } catch (IOException e) {
             throw new NodeStartException(
                     NodeStartException.Kind.FAILED,

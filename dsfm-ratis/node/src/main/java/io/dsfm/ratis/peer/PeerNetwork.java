@@ -18,8 +18,14 @@ import java.util.concurrent.ScheduledExecutorService;
  */
 public interface PeerNetwork extends AutoCloseable {
 
-    /** What this build reads: 1 is idempotency keys, 2 their compact form, 3 deployed jars and callers, 4 reply expiry. */
-    int KEYS_VERSION = 4;
+    /** The {@link #KEYS_VERSION} from which a node votes on slow calls, and knows every kind of skip. */
+    int LIMIT_VOTES = 5;
+
+    /**
+     * What this build reads: 1 is idempotency keys, 2 their compact form, 3 deployed jars and callers, 4 reply expiry, and 5
+     * {@link #LIMIT_VOTES}.
+     */
+    int KEYS_VERSION = LIMIT_VOTES;
 
     /** The random secret that this node tells only its peers, to prove itself on their client ports; empty for none. */
     default String secret() {

@@ -69,7 +69,7 @@ class BackgroundWorkTest {
 
     @Test
     void pausesAfterASkippedStep() {
-        assertThat(execute(0, new Input.Skip(1), FIRE)).isEmpty();
+        assertThat(execute(0, new Input.Skip(1, SkipKind.SKIP), FIRE)).isEmpty();
         assertThat(execute(1_000_000_000, FIRE)).isEmpty();
         assertThat(execute(replica.nextDeadlineNanos(), FIRE)).containsExactly(STEP);
         assertThat(execute(replica.nextDeadlineNanos(), FIRE)).containsExactly(STEP);

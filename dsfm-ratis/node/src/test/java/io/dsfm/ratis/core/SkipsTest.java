@@ -24,7 +24,7 @@ final class SkipsTest {
 
     @Test
     void aSkippedRequestUsesUpItsNumberButNoSequence() {
-        Skips skips = Skips.NONE.with(new Skip(1, 2, 3, 2, true));
+        Skips skips = Skips.NONE.with(new Skip(1, 2, 3, 2, SkipKind.SKIP));
 
         List<Outcome> outcomes = driver.execute(skips.apply(threeAdditions(1)));
 
@@ -39,7 +39,7 @@ final class SkipsTest {
 
     @Test
     void neitherAHoldNorTheSkipOfATruncatedEntryChangesAnything() {
-        Skips skips = Skips.NONE.with(new Skip(1, 2, 3, 2, true)).with(new Skip(2, 2, 3, 2, false));
+        Skips skips = Skips.NONE.with(new Skip(1, 2, 3, 2, SkipKind.SKIP)).with(new Skip(2, 2, 3, 2, null));
 
         driver.execute(skips.apply(threeAdditions(2)));
 
@@ -52,7 +52,7 @@ final class SkipsTest {
         for (int i = 0; i < timers.length; i++) {
             driver.submit(CLIENT, session, i + 1, Counters.schedule(timers[i], 0)); // positions 2 to 5
         }
-        Skips skips = Skips.NONE.with(new Skip(1, 6, 7, 6, true)).with(new Skip(1, 6, 8, 6, true));
+        Skips skips = Skips.NONE.with(new Skip(1, 6, 7, 6, SkipKind.SKIP)).with(new Skip(1, 6, 8, 6, SkipKind.SKIP));
 
         List<Outcome> outcomes = driver.execute(skips.apply(Batches.of(6, 0, new Input.FireTimers(4))));
 
@@ -65,20 +65,20 @@ final class SkipsTest {
 
     @Test
     void aFinalSkipSurvivesALateHoldOrCancellationAndItsText() {
-        Skip held = new Skip(1, 2, 3, 2, false);
-        Skip skipped = new Skip(1, 2, 3, 2, true);
+        Skip held = new Skip(1, 2, 3, 2, null);
+        Skip skipped = new Skip(1, 2, 3, 2, SkipKind.SKIP);
         Skips skips = Skips.NONE.with(held).with(skipped).with(held).withoutHold(held);
 
         assertThat(skips.all()).containsExactly(skipped);
         assertThat(skips).hasToString("skip term=1 index=2 position=3 sequence=2\n");
-        assertThat(Skips.parse(skips.toString())).isEqualTo(skips);
+        assertThat(Skips.parse(skips.toString()).all()).isEqualTo(skips.all());
     }
 
     /** Backups store these bytes. */
     @Test
     void aSkipIsInputKindTenAtTheStartOfTheEntry() {
         byte[] entry = Skips.NONE
-                .with(new Skip(1, 2, 3, 2, true))
+                .with(new Skip(1, 2, 3, 2, SkipKind.SKIP))
                 .apply(Batches.of(2, 7, new Input.FireTimers(1)))
                 .bytes();
 

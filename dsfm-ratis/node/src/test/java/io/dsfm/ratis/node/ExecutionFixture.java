@@ -13,12 +13,14 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Settings;
 import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.Progress;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.FlushDelay;
 import io.dsfm.ratis.node.log.ModelLog;
+import io.dsfm.ratis.node.log.SlowCallStore;
 import io.dsfm.ratis.node.release.DivergenceAlarm;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.ReleaseAgent;
@@ -67,7 +69,7 @@ abstract class ExecutionFixture {
     Execution execution;
 
     @BeforeEach
-    void startExecution() throws IOException {
+    void startExecution() throws Exception {
         Fatal fatal = (what, cause) -> failures.add(what);
         DivergenceAlarm alarm = new DivergenceAlarm("n1", 1, instance -> "plain");
         StreamAgent stream = new StreamAgent(NodeConfig.Stream.DEFAULT, directory.resolve("stream"), System::nanoTime);
@@ -96,7 +98,16 @@ abstract class ExecutionFixture {
                 afterwards.run();
             }
         };
-        instance = new Instance(0, PLAIN, InstanceProfile.of(PLAIN.variant()), replicas, feed, new Wake(), fatal);
+        instance = new Instance(
+                0,
+                PLAIN,
+                InstanceProfile.of(PLAIN.variant()),
+                replicas,
+                feed,
+                SlowCallStore.open(directory),
+                LastCalls.open(directory, 1, new byte[0]),
+                new Wake(),
+                fatal);
         instances.add(instance);
         ReleaseRules rules = new ReleaseRules(
                 ReleaseLevel.COMMITTED,

@@ -19,10 +19,12 @@ import io.dsfm.ratis.gateway.RecordingSink;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceListener;
+import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.instance.LeadLimit;
 import io.dsfm.ratis.node.instance.ReplicaStore;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.ModelLog;
+import io.dsfm.ratis.node.log.SlowCallStore;
 import io.dsfm.ratis.node.release.DivergenceAlarm;
 import io.dsfm.ratis.node.release.ReleaseAgent;
 import io.dsfm.ratis.node.release.ReleaseRules;
@@ -190,6 +192,8 @@ final class QueriesTest {
                     InstanceProfile.of(provider.variant()),
                     new Replicas(provider),
                     feed,
+                    SlowCallStore.open(directory),
+                    LastCalls.open(directory, 2, new byte[0]),
                     new Wake(),
                     (what, cause) -> {
                         throw new AssertionError(what, cause);

@@ -125,6 +125,7 @@ final class StuckCallTest {
     static String skip(TestGroup group, String node, SkipStep step, InstanceFault fault) throws Exception {
         return get(group.node(node)
                 .parts()
+                .calls
                 .skips
                 .onRequest(SkipRequest.newBuilder()
                         .setStep(step)

@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -33,6 +34,7 @@ public final class BackupSender implements AutoCloseable {
     private final ArchiveSource source;
     private final Supplier<Origin> origin;
     private final LongSupplier settledIndex;
+    private final LongPredicate mayYetFail;
     private final Duration timeout;
     private final Map<Long, BackupTransfer> transfers = new HashMap<>();
     private final ExecutorService offers = new ThreadPoolExecutor(
@@ -43,12 +45,19 @@ public final class BackupSender implements AutoCloseable {
      * Creates a sender.
      *
      * @param settledIndex the highest index that is both committed and fsynced
+     * @param mayYetFail whether the group may still fail a call in the entries up to an index
      * @param timeout how long a backup waits for the next request, and for the log to reach the requested index
      */
-    public BackupSender(ArchiveSource source, Supplier<Origin> origin, LongSupplier settledIndex, Duration timeout) {
+    public BackupSender(
+            ArchiveSource source,
+            Supplier<Origin> origin,
+            LongSupplier settledIndex,
+            LongPredicate mayYetFail,
+            Duration timeout) {
         this.source = source;
         this.origin = origin;
         this.settledIndex = settledIndex;
+        this.mayYetFail = mayYetFail;
         this.timeout = timeout;
         this.lastId = System.nanoTime() & Long.MAX_VALUE >> 1; // avoids the ids of earlier runs
     }
@@ -91,6 +100,7 @@ public final class BackupSender implements AutoCloseable {
                 source.write(request, origin.get(), out);
             } else {
                 long throughIndex = awaitSettled(request.getThroughIndex());
+                awaitDecided(throughIndex);
                 StoredBackup.write(
                         source.group(),
                         request.getFromOldest(),
@@ -117,6 +127,19 @@ public final class BackupSender implements AutoCloseable {
                 throw new IOException("this node has not caught up with the group's commit index: committedIndex="
                         + settled + ", wantedIndex=" + wantedIndex + ", waited=" + timeout.toSeconds() + " s");
             }
+            LockSupport.parkNanos(this, CHECK_NANOS);
+        }
+    }
+
+    /**
+     * Waits for the decision about a call that exceeds a limit, without which a restore could not get past it. The backup of
+     * a group that cannot decide is still worth having.
+     */
+    private void awaitDecided(long index) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (mayYetFail.test(index)
+                && System.nanoTime() - deadlineNanos < 0
+                && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(this, CHECK_NANOS);
         }
     }

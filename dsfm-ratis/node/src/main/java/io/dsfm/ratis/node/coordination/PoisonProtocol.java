@@ -17,16 +17,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * Tells the other nodes which calls they must not execute: skipped inputs, and queries that this node has abandoned.
+ * Tells the other nodes which calls they must not execute: skipped inputs, and queries that this node has banned.
  * The notice is sent on each new link and each change, and repeated in case it was lost. It is a request, because an
  * older node rejects an unknown request without closing the link.
  *
- * <p>Threading: {@link #tick} and {@link #onJoined} on the tick thread, the rest on any thread.
+ * <p>Threading: {@link #onJoined} on the tick thread, the rest on any thread.
  */
 public final class PoisonProtocol {
 
     private static final byte KIND = 4;
-    private static final int REPEAT_TICKS = 25;
+    private static final int REPEAT_TICKS = 250;
 
     private final PeerNetwork network;
     private final SkipAgent skips;
@@ -38,7 +38,7 @@ public final class PoisonProtocol {
     private final Map<String, Skips> heard = new ConcurrentHashMap<>();
 
     private volatile List<Ban> ownBans = List.of();
-    private List<Skips.Skip> sentSkips = List.of();
+    private Skips sentSkips = Skips.NONE;
     private long ticks;
 
     public PoisonProtocol(
@@ -58,9 +58,9 @@ public final class PoisonProtocol {
         return body.length > 0 && body[0] == KIND;
     }
 
-    public void tick(List<String> others) {
+    public synchronized void tick(List<String> others) {
         List<Ban> nowBans = bans.renewOwn();
-        List<Skips.Skip> nowSkips = skips.finalSkips();
+        Skips nowSkips = skips.stored();
         boolean isChanged = !nowBans.equals(ownBans) || !nowSkips.equals(sentSkips);
         ownBans = nowBans;
         sentSkips = nowSkips;
@@ -72,7 +72,9 @@ public final class PoisonProtocol {
     /** The layout is the kind, the number of bans, two digests per ban, and the skips as text. */
     public void send(String node) {
         List<Ban> own = isObserver.getAsBoolean() ? List.of() : ownBans;
-        byte[] text = new Skips(skips.finalSkips()).toString().getBytes(US_ASCII);
+        List<Skips.Skip> finalSkips =
+                skips.stored().all().stream().filter(Skips.Skip::isFinal).toList();
+        byte[] text = new Skips(finalSkips).toString().getBytes(US_ASCII);
         if (own.isEmpty() && text.length == 0) {
             return;
         }

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shows which call of the state machine one thread is in, and lets another thread take the instance away from it. The
- * marked thread pays two ordered stores and a load per call, but no fence, clock or allocation.
+ * marked thread pays a few stores and loads per call, but no fence, clock or allocation.
  *
- * <p>Threading: one other thread may call {@link #sample}, {@link #isIn} and {@link #tryAbandon}.
+ * <p>Threading: other threads may call {@link #sample}, {@link #isIn} and {@link #fence}. One of them may call
+ * {@link #tryAbandon} and {@link #abort}.
  */
 final class CallMarker implements MachineCall.Listener {
 
@@ -27,20 +28,26 @@ final class CallMarker implements MachineCall.Listener {
      *
      * @param number distinguishes it from the thread's other calls
      * @param task the result of the task that made the call, if it is a query
+     * @param query null for a query that the node itself makes, and for any other call
      */
     record Sample(
             CallMarker marker,
             long number,
             MachineCall call,
-            @Nullable CompletableFuture<?> task) {}
+            @Nullable CompletableFuture<?> task,
+            @Nullable RunningQuery query) {}
 
     private enum Claim {
         NONE,
+        /** The call is being aborted, so the thread must not start another one. */
+        ABORTING,
         ASKED,
         TAKEN
     }
 
     final Thread thread;
+
+    private final CallGate gate;
 
     /** Counts entries and exits, so it is odd during a call. Publishes the plain fields, and the replica's cursor. */
     private final AtomicLong edges = new AtomicLong();
@@ -49,16 +56,26 @@ final class CallMarker implements MachineCall.Listener {
     private MachineCall.Kind kind = MachineCall.Kind.CALL;
     private @Nullable Replica replica;
     private @Nullable CompletableFuture<?> task;
+    private @Nullable RunningQuery query;
+    /** Whether the current call is the group's failure of an input or a timer, and so runs none of its code. */
+    private volatile boolean isFailing;
 
-    CallMarker(Thread thread) {
+    CallMarker(Thread thread, CallGate gate) {
         this.thread = thread;
+        this.gate = gate;
     }
 
     /** Marks the calls that follow, which are made on this replica. */
     void attach(Replica used, @Nullable CompletableFuture<?> result) {
         replica = used;
         task = result;
+        query = null;
         used.calls(this);
+    }
+
+    /** Describes the query that the attached task is about to run. */
+    void onQuery(RunningQuery next) {
+        query = next;
     }
 
     Replica replica() {
@@ -68,15 +85,66 @@ final class CallMarker implements MachineCall.Listener {
     @Override
     public void onEnter(MachineCall.Kind entered) {
         kind = entered;
+        if (entered == MachineCall.Kind.QUERY && query != null) {
+            gate.slot.onQuery(query.digest());
+        }
         edges.setRelease(edges.getPlain() + 1);
     }
 
     @Override
+    public boolean isFailed(@Nullable Throwable aborted) {
+        Replica used = replica();
+        long position = used.position() + 1;
+        boolean isFailed;
+        if (aborted != null) {
+            requireOwned();
+            isFailed = gate.afterAbort(used.call(kind), aborted, used.context().isReplay());
+        } else {
+            isFailed = !gate.isOpenAt(position) && gate.beforeCall(used.call(kind));
+        }
+        if (isFailing != isFailed) { // a volatile store costs a fence
+            isFailing = isFailed;
+        }
+        gate.slot.onEnter(kind, used.lastTerm(), used.lastIndex(), position, used.sequence());
+        return isFailed;
+    }
+
+    boolean isFailing() {
+        return isFailing;
+    }
+
+    @Override
     public void onExit() {
-        edges.setRelease(edges.getPlain() + 1);
-        if (claim.get() != Claim.NONE && claim.compareAndExchange(Claim.ASKED, Claim.NONE) == Claim.TAKEN) {
+        if (kind == MachineCall.Kind.INPUT || kind == MachineCall.Kind.TIMER) {
+            requireOwned();
+            // In this order: a thread that closes the gate, and then calls fence(), sees the record or stops this
+            // thread.
+            gate.slot.onFinished();
+            if (!isFailing && !gate.isOpenAt(replica().position() + 1)) {
+                gate.afterCall(replica().call(kind));
+            }
+        }
+        leave();
+    }
+
+    /** Keeps an abandoned thread from using the gate, which now belongs to its successor. */
+    private void requireOwned() {
+        if (claim.get() == Claim.TAKEN) {
             throw new Abandoned();
         }
+    }
+
+    private void leave() {
+        edges.setRelease(edges.getPlain() + 1);
+        if (claim.get() != Claim.NONE) {
+            while (claim.get() == Claim.ABORTING) {
+                Thread.onSpinWait();
+            }
+            if (claim.compareAndExchange(Claim.ASKED, Claim.NONE) == Claim.TAKEN) {
+                throw new Abandoned();
+            }
+        }
+        gate.slot.onIdle();
     }
 
     /** Ends the call that an exception has cut short, if there is one, and returns its kind. */
@@ -84,7 +152,7 @@ final class CallMarker implements MachineCall.Listener {
         if (edges.getPlain() % 2 == 0) {
             return MachineCall.Kind.CALL;
         }
-        onExit();
+        leave();
         return kind;
     }
 
@@ -95,7 +163,7 @@ final class CallMarker implements MachineCall.Listener {
         if (number % 2 == 0) {
             return null;
         }
-        Sample sample = new Sample(this, number, replica().call(kind), task);
+        Sample sample = new Sample(this, number, replica().call(kind), task, query);
         VarHandle.acquireFence();
         return isIn(sample) ? sample : null;
     }
@@ -107,9 +175,27 @@ final class CallMarker implements MachineCall.Listener {
     /** If this returns true, the thread is still in the call, and throws {@link Abandoned} when it leaves it. */
     boolean tryAbandon(Sample sample) {
         claim.set(Claim.ASKED);
-        // This stops the thread at a safepoint, which stands in for the fence that onExit() omits. Afterwards, either
-        // its exit is visible here, or the claim is visible to its exit.
-        StackTraceElement[] unused = thread.getStackTrace();
+        fence(); // afterwards, either the thread's exit is visible here, or the claim is visible to its exit
         return claim.compareAndSet(Claim.ASKED, isIn(sample) ? Claim.TAKEN : Claim.NONE) && claim.get() == Claim.TAKEN;
+    }
+
+    /** Asks the state machine to abort this call, and never a later one. */
+    void abort(Sample sample) {
+        if (!claim.compareAndSet(Claim.NONE, Claim.ABORTING)) {
+            return;
+        }
+        try {
+            fence();
+            if (isIn(sample)) {
+                replica().machine().abortCall();
+            }
+        } finally {
+            claim.set(Claim.NONE);
+        }
+    }
+
+    /** Stops the thread at a safepoint, which stands in for the fence that it omits at the end of each call. */
+    void fence() {
+        StackTraceElement[] unused = thread.getStackTrace();
     }
 }

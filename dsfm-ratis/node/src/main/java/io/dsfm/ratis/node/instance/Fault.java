@@ -29,6 +29,10 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
         THREW("threw in"),
         /** The host process exited or was killed during the call. */
         LOST("lost its process in"),
+        /** The call ran out of stack or memory, or tried to end the process. It was undone, and has no output yet. */
+        ABORTED("was aborted in"),
+        /** The node's previous process ended during the call. */
+        CRASHED("crashed the node in"),
         /** The call was undone, and has a fallback output. */
         FAILED("failed on");
 
@@ -44,6 +48,20 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
         Throwable stack = new Throwable("the stack of " + thread.getName());
         stack.setStackTrace(thread.getStackTrace());
         return stack;
+    }
+
+    /** Whether a thread has called {@link System#exit}, which waits for the node to shut down. */
+    static boolean isExiting(Thread thread) {
+        return Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                        && frame.getMethodName().equals("exit"));
+    }
+
+    /** Describes a call in which the previous process ended. Where it was is not known. */
+    static Fault crashed(MachineCall call) {
+        Throwable cause = new Throwable("the previous process ended in this call");
+        cause.setStackTrace(new StackTraceElement[0]);
+        return new Fault(Kind.CRASHED, call, cause);
     }
 
     /** The method that the cause's message names or, failing that, the application's outermost method on the stack. */
@@ -106,7 +124,10 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
                 .setTerm(call.term())
                 .setIndex(call.index())
                 .setPosition(call.position())
-                .setCause(kind == Kind.STALLED ? "" : cause.getClass().getName())
+                .setCause(
+                        kind == Kind.STALLED || kind == Kind.CRASHED
+                                ? ""
+                                : cause.getClass().getName())
                 .addAllStack(stack())
                 .setDescription(toString())
                 .build();

@@ -13,6 +13,7 @@ import io.dsfm.ratis.node.instance.OutcomeQueue.Failed;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
 import io.dsfm.ratis.node.instance.OutcomeQueue.RolledBack;
 import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.log.SlowCallStore;
 import io.dsfm.ratis.thread.Daemons;
 import io.dsfm.ratis.thread.Fatal;
 import io.dsfm.ratis.thread.TaskQueue;
@@ -71,6 +72,7 @@ public final class Instance implements Runnable {
     private final ProcessReplacement replacement;
     private final Rebuilder rebuilder;
     private final ThreadFactory threads;
+    private final CallGate gate;
     // Both set by start(), before the thread runs.
     private LeadLimit leadLimit;
     private InstanceListener listener;
@@ -91,6 +93,8 @@ public final class Instance implements Runnable {
      *
      * @param ordinal its position in the node's configuration and among the feed's readers, from 0
      * @param store creates and restores its state
+     * @param slowCalls the calls whose outcome the node withholds
+     * @param lastCalls records its calls
      * @param wake how its thread waits when idle
      * @param fatal is notified of failures that must stop the node
      */
@@ -100,6 +104,8 @@ public final class Instance implements Runnable {
             InstanceProfile profile,
             ReplicaStore store,
             EntryFeed feed,
+            SlowCallStore slowCalls,
+            LastCalls lastCalls,
             Wake wake,
             Fatal fatal) {
         this.ordinal = ordinal;
@@ -114,7 +120,8 @@ public final class Instance implements Runnable {
         this.replica = store.create();
         this.progress = Progress.of(replica);
         this.threads = Daemons.named("instance-" + ordinal + "-" + provider.variant());
-        this.calls = new CallMarker(threads.newThread(this));
+        this.gate = new CallGate(this, feed, slowCalls, lastCalls);
+        this.calls = new CallMarker(threads.newThread(this), gate);
         store.onLost(this::signal);
     }
 
@@ -132,7 +139,8 @@ public final class Instance implements Runnable {
         if (thread.getState() == Thread.State.NEW) {
             store.dispose(); // the node failed to start
         }
-        thread.join(state() == InstanceState.RESTORING ? STOP_RESTORE_MILLIS : STOP_MILLIS);
+        boolean isFutile = state() == InstanceState.RESTORING || Fault.isExiting(thread);
+        thread.join(isFutile ? STOP_RESTORE_MILLIS : STOP_MILLIS);
         if (thread.isAlive()) {
             LOG.warn("instance did not stop in time, abandoning its thread: instance={}", this);
         }
@@ -192,6 +200,16 @@ public final class Instance implements Runnable {
         }
         wake.signal();
         return result;
+    }
+
+    /** Describes the query that the current task is about to run. Call it on the instance's thread. */
+    public void onQuery(RunningQuery query) {
+        calls.onQuery(query);
+    }
+
+    /** Makes what the instance has recorded in {@link LastCalls} visible, and lets it see what this thread has written. */
+    public void fence() {
+        calls.fence();
     }
 
     /**
@@ -263,7 +281,7 @@ public final class Instance implements Runnable {
         } else if (old.tryAbandon(sample)) {
             onAbandoned.run();
             old.thread.interrupt();
-            calls = new CallMarker(threads.newThread(() -> run(() -> takeOver(sample.call()))));
+            calls = new CallMarker(threads.newThread(() -> run(() -> takeOver(sample.call()))), gate);
             calls.thread.start();
         }
     }
@@ -385,6 +403,10 @@ public final class Instance implements Runnable {
             } finally {
                 unfinished = own.unwind(); // first, because an abandoned thread must not handle its exception
             }
+        } catch (CallGate.GivenUp e) {
+            store.abandon("its call was skipped or truncated");
+            fail(QuarantineReason.ABANDONED, Quarantine.SOUND);
+            return;
         } catch (MachineLostException e) {
             onLost(e, batch.index());
             faults.set(new Fault(Fault.Kind.LOST, replica.call(unfinished), e));
@@ -535,6 +557,15 @@ public final class Instance implements Runnable {
 
     public InstanceFaults faults() {
         return faults;
+    }
+
+    /** Whether the node cannot produce results without this instance. */
+    boolean isNeeded() {
+        return leadLimit.isNeeded(ordinal);
+    }
+
+    CallGate gate() {
+        return gate;
     }
 
     CallMarker calls() {

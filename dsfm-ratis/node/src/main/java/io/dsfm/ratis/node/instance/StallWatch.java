@@ -1,58 +1,60 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.core.LimitVote.Standing;
 import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.core.UncommittedTail;
-import io.dsfm.ratis.node.log.EntryFeed;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches how long an instance stays in one call of its state machine. It reports a call that stalls, abandons a query
- * that exceeds its deadline, and restarts an instance that is stuck on an input which it no longer has to execute.
+ * Watches how long an instance stays in one call of its state machine. It reports a call that stalls, and gets the instance
+ * out of an input that it no longer has to execute. The limits of calls are left to {@link LimitWatch} and
+ * {@link QueryWatch}.
  *
- * <p>Threading: one thread calls {@link #tick} periodically.
+ * <p>Threading: one thread calls {@link #tick} every few milliseconds. Any thread may call the other public methods.
  */
 public final class StallWatch {
 
+    /** How long a service may take to abort and undo a call. After that, the call hangs where it cannot be stopped. */
+    static final long ABORT_NANOS = TimeUnit.SECONDS.toNanos(3);
+
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
-    /** Leaves a service's work limit time to fail the query, which costs no rebuild. */
-    private static final long QUERY_NANOS_MIN = TimeUnit.SECONDS.toNanos(7);
     /** A longer gap between ticks is a pause of the whole process, and does not count against the call. */
-    private static final long TICK_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final long TICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long NOT_ABORTED = -1;
 
     private final Instance instance;
-    private final EntryFeed feed;
+    private final CallGate gate;
+    private final LimitWatch limits;
+    private final QueryWatch queries;
     private final long stallNanos;
 
     private CallMarker.@Nullable Sample watched;
     private long watchedNanos;
+    /** The value of {@code watchedNanos} when the call was aborted. */
+    private long abortedNanos = NOT_ABORTED;
+
     private long lastTickNanos;
     private boolean isReported;
 
-    public static final class AbandonedQueryException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        private final transient @Nullable Thread thread;
-
-        private AbandonedQueryException(String message, @Nullable Thread thread) {
-            super(message, null, false, false);
-            this.thread = thread;
-        }
-
-        /** Whether the query still occupies a thread. */
-        public boolean isRunning() {
-            return thread != null && thread.isAlive();
-        }
+    public StallWatch(Instance instance, Duration stall) {
+        this.instance = instance;
+        this.gate = instance.gate();
+        this.stallNanos = stall.toNanos();
+        this.limits = new LimitWatch(instance);
+        this.queries = new QueryWatch(instance, stallNanos);
     }
 
-    public StallWatch(Instance instance, EntryFeed feed, Duration stall) {
-        this.instance = instance;
-        this.feed = feed;
-        this.stallNanos = stall.toNanos();
+    public Instance instance() {
+        return instance;
+    }
+
+    /** Returns the service's input or timer that the instance is slow to finish or cannot finish, or null. */
+    public @Nullable Trouble trouble() {
+        return limits.trouble();
     }
 
     public void tick(long nowNanos) {
@@ -61,37 +63,97 @@ public final class StallWatch {
             watchedNanos += Math.min(nowNanos - lastTickNanos, TICK_NANOS_MAX);
         } else {
             watchedNanos = 0;
+            abortedNanos = NOT_ABORTED;
             isReported = false;
         }
         watched = sample;
         lastTickNanos = nowNanos;
+        if (sample != null && watchedNanos > 0 && CrashReport.OF_THIS_PROCESS.exists()) {
+            onFatal(sample);
+            return; // a stack trace would block now
+        }
+        if (sample != null && sample.marker().replica().machine().watchCall()) {
+            gate.slot.suspect(); // the heap may be exhausted before the call notices
+            QueryWatch.ban(sample);
+        }
+        limits.tick(sample, watchedNanos, nowNanos);
         reviewFault(sample);
-        if (sample == null || watchedNanos == 0) {
+        if (sample != null && watchedNanos > 0 && gate.waiting() == null) {
+            onRunning(sample);
+        }
+    }
+
+    /** Blames the current call if it is the one that shuts the node down. */
+    public void onShutdown() {
+        CallMarker.Sample sample = instance.calls().sample();
+        if (sample != null && Fault.isExiting(sample.marker().thread)) {
+            LOG.error(
+                    "the state machine has called System.exit: instance={}",
+                    instance,
+                    stalled(sample).cause());
+            onFatal(sample);
+        }
+    }
+
+    /** After a fatal error, the JVM's other threads run for a moment more. */
+    private void onFatal(CallMarker.Sample sample) {
+        gate.slot.suspect();
+        if (sample.call().kind() == MachineCall.Kind.QUERY) {
+            QueryWatch.onFatal(sample);
+        }
+    }
+
+    private void onRunning(CallMarker.Sample sample) {
+        MachineCall call = sample.call();
+        if (call.kind() == MachineCall.Kind.QUERY) {
+            queries.onRunning(sample, watchedNanos);
+        } else if (sample.marker().isFailing() && call.isSkippable()) {
             return;
         }
-        if (sample.call().kind() == MachineCall.Kind.QUERY && watchedNanos >= queryNanos()) {
-            abandonQuery(sample);
-        } else if (isSkipped(sample.call()) || watchedNanos >= stallNanos && isTruncated(sample.call())) {
-            instance.tryAbandon(
-                    sample,
-                    () -> LOG.warn(
-                            "abandoning an input that was skipped or truncated, and rebuilding the instance:"
-                                    + " instance={}, sequence={}",
-                            instance,
-                            sample.call().sequence()));
-        } else if (watchedNanos >= stallNanos && !isReported) {
+        boolean isOverdue = watchedNanos >= stallNanos || isOverLimit(call);
+        boolean isLeftBehind = isOverdue && canAbort(call) && instance.state() == InstanceState.QUARANTINED;
+        if (gate.skipOf(call) != null || isOverdue && gate.isTruncated(call)) {
+            end(sample);
+        } else if (isLeftBehind) {
+            abort(sample);
+        } else if (isOverdue && !isReported) {
             report(sample);
         }
     }
 
-    /** A host process is killed after {@code arbiter.stall} in any case, so its query must be abandoned before that. */
-    private long queryNanos() {
-        long nanos = stallNanos / 10 * 7;
-        return isInProcess() ? Math.max(QUERY_NANOS_MIN, nanos) : nanos;
+    private boolean isOverLimit(MachineCall call) {
+        Trouble trouble = limits.trouble();
+        return trouble != null && trouble.call().equals(call) && trouble.standing() != Standing.RUNNING;
     }
 
-    private boolean isInProcess() {
-        return instance.profile().process() == null;
+    /** Aborts the call, which keeps the instance's state. Abandons it if that is impossible, or has no effect. */
+    private void end(CallMarker.Sample sample) {
+        if (canAbort(sample.call())) {
+            abort(sample);
+            if (watchedNanos - abortedNanos < ABORT_NANOS) {
+                return;
+            }
+        }
+        instance.tryAbandon(
+                sample,
+                () -> LOG.warn(
+                        "abandoning an input that was skipped, failed or truncated, and rebuilding the instance:"
+                                + " instance={}, sequence={}",
+                        instance,
+                        sample.call().sequence()));
+    }
+
+    private boolean canAbort(MachineCall call) {
+        return call.isSkippable()
+                && instance.profile().process() == null
+                && !instance.provider().callTimeLimit().isZero();
+    }
+
+    private void abort(CallMarker.Sample sample) {
+        if (abortedNanos == NOT_ABORTED) {
+            abortedNanos = watchedNanos;
+        }
+        sample.marker().abort(sample); // again at each tick, since the first may have come between two attempts
     }
 
     /** Clears the instance's fault once it is over. An input remains a fault while a rebuild tries it again. */
@@ -104,22 +166,13 @@ public final class StallWatch {
         boolean isOver = fault.kind() == Fault.Kind.STALLED && !call.isSkippable()
                 ? sample == null || !isReported
                 : instance.progress().index() >= call.index() && instance.state() != InstanceState.STOPPED;
-        if (isSkipped(call) || isTruncated(call)) {
+        if (gate.skipOf(call) != null || gate.isTruncated(call)) {
             instance.allowAnySnapshot();
             instance.faults().clear(fault);
         } else if (isOver) {
             LOG.info("instance is no longer stuck: instance={}, it had {}", instance, fault);
             instance.faults().clear(fault);
         }
-    }
-
-    private boolean isSkipped(MachineCall call) {
-        return call.isSkippable() && feed.skips().isFinal(call.term(), call.position());
-    }
-
-    private boolean isTruncated(MachineCall call) {
-        long term = call.isSkippable() ? feed.termAt(call.index()) : UncommittedTail.NO_TERM;
-        return term != call.term() && term != UncommittedTail.NO_TERM;
     }
 
     private void report(CallMarker.Sample sample) {
@@ -132,24 +185,21 @@ public final class StallWatch {
                     fault,
                     instance,
                     TimeUnit.NANOSECONDS.toMillis(watchedNanos),
-                    sample.call().isSkippable() ? "; if no node can finish it, see 'dsfm skip --help'" : "",
+                    advice(sample.call()),
                     fault.cause());
         }
     }
 
-    private void abandonQuery(CallMarker.Sample sample) {
-        Fault fault = stalled(sample);
-        String text = "the query exceeded its deadline and was abandoned: method=" + fault.method()
-                + ", deadlineMillis=" + TimeUnit.NANOSECONDS.toMillis(queryNanos());
-        instance.tryAbandon(sample, () -> {
-            LOG.error("{}, instance={}; the instance will be rebuilt", text, instance, fault.cause());
-            Objects.requireNonNull(sample.task())
-                    .completeExceptionally(
-                            new AbandonedQueryException(text, isInProcess() ? sample.marker().thread : null));
-        });
+    private String advice(MachineCall call) {
+        if (!call.isSkippable()) {
+            return "";
+        }
+        return instance.provider().callTimeLimit().isZero()
+                ? "; if no node can finish it, see 'dsfm skip --help'"
+                : "; if no node can finish it, the group fails it; fix the handler, or raise @Service(steps)";
     }
 
-    private static Fault stalled(CallMarker.Sample sample) {
+    static Fault stalled(CallMarker.Sample sample) {
         return new Fault(Fault.Kind.STALLED, sample.call(), Fault.stackOf(sample.marker().thread));
     }
 }

@@ -7,7 +7,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class AcknowledgedEntryFile {
 
     private static final String FILE = "word-given";
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
     private static final int BOOT_BYTES = 64;
     private static final int SLOT_BYTES = 40;
     private static final int FILE_BYTES = BOOT_BYTES + 2 * SLOT_BYTES;
@@ -124,15 +122,6 @@ final class AcknowledgedEntryFile {
     private static long checksum(long version, long kind, long term, long index) {
         long digest = Digest64.append(Digest64.append(Digest64.EMPTY, version), kind);
         return Digest64.append(Digest64.append(digest, term), index);
-    }
-
-    /** Returns the kernel's boot id, or an empty array if the system has none. */
-    static byte[] bootId() {
-        try {
-            return Files.readString(BOOT_ID).strip().getBytes(StandardCharsets.US_ASCII);
-        } catch (IOException e) {
-            return new byte[0];
-        }
     }
 
     private static byte[] padded(byte[] bootId) {

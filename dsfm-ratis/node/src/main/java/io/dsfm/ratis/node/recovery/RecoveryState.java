@@ -4,6 +4,7 @@ import io.dsfm.ratis.core.EntryId;
 import io.dsfm.ratis.core.RecoveryPoll;
 import io.dsfm.ratis.core.VoteRule;
 import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.disk.BootId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class RecoveryState {
      */
     public static RecoveryState open(Path directory, Past past, int nodes, int self, long firstPollId)
             throws IOException {
-        byte[] bootId = AcknowledgedEntryFile.bootId();
+        byte[] bootId = BootId.read();
         EntryId recorded = AcknowledgedEntryFile.read(directory, bootId);
         Watermark stopped = CleanShutdownFile.take(directory);
         VoteRule rule;

@@ -4,7 +4,8 @@ import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.instance.StallWatch.AbandonedQueryException;
+import io.dsfm.ratis.node.instance.QueryWatch.AbandonedQueryException;
+import io.dsfm.ratis.node.instance.RunningQuery;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.List;
@@ -55,6 +56,8 @@ record Queries(
                         throw new RefusedException(RefusalReason.FAILED, ban);
                     }
                     requireHealthy(asked, replica);
+                    asked.onQuery(new RunningQuery(
+                            QueryBans.digestOf(asked, query), () -> bans.onAbandoned(asked, query, () -> false)));
                     byte[] answer = reader.apply(asked, replica);
                     long index = replica.lastIndex();
                     BooleanSupplier isDecided = asked.outcomes().fallbacks().decided();

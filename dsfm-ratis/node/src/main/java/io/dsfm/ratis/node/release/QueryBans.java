@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses queries like those that were abandoned, on this node or another. Each attempt would stop results until its
- * deadline, cost a rebuild, and might leave another thread spinning. A ban ends with the application's version, or some
+ * Refuses queries like those that were aborted, abandoned or fatal, on this node or another. Each attempt would stop results
+ * until its deadline, and might cost a rebuild, a spinning thread or another node. A ban ends with the application's version, or some
  * minutes after the query's thread has.
  *
  * <p>Threading: any thread.
@@ -46,6 +46,13 @@ public final class QueryBans {
         own.put(ban, isRunning);
     }
 
+    /** Bans a query in which this node's previous process has crashed. Its type is no longer known. */
+    public void onCrashed(long queryDigest) {
+        Ban ban = new Ban(queryDigest, 0);
+        renew(ban);
+        own.put(ban, () -> false);
+    }
+
     /** Starts or extends a ban. */
     public void renew(Ban ban) {
         renewedNanos.put(ban, nanoClock.getAsLong());
@@ -70,24 +77,27 @@ public final class QueryBans {
         long nowNanos = nanoClock.getAsLong();
         renewedNanos.values().removeIf(nanos -> nowNanos - nanos > BAN_NANOS);
         Ban asked = of(instance, query);
-        if (renewedNanos.containsKey(asked)) {
-            return "the query is refused, because it has exceeded its deadline before and was abandoned";
+        if (renewedNanos.keySet().stream().anyMatch(ban -> ban.query == asked.query)) {
+            return "the query is refused, because it has exceeded a limit or crashed a node before";
         }
         long similar = renewedNanos.keySet().stream()
                 .filter(ban -> ban.type == asked.type)
                 .count();
         return similar < PER_TYPE_MAX
                 ? null
-                : "the query is refused, because " + similar + " of its type have exceeded their deadline and were"
-                        + " abandoned: type=" + type(instance, query);
+                : "the query is refused, because " + similar
+                        + " of its type have exceeded a limit or crashed a node: type=" + type(instance, query);
     }
 
     private static Ban of(Instance instance, byte[] query) {
+        byte[] type = type(instance, query).getBytes(StandardCharsets.UTF_8);
+        return new Ban(digestOf(instance, query), digestOf(instance, type));
+    }
+
+    static long digestOf(Instance instance, byte[] bytes) {
         byte[] variant = instance.provider().variant().getBytes(StandardCharsets.UTF_8);
         long version = Digest64.append(Digest64.mix(instance.progress().version()), variant, 0, variant.length);
-        byte[] type = type(instance, query).getBytes(StandardCharsets.UTF_8);
-        return new Ban(
-                Digest64.append(version, query, 0, query.length), Digest64.append(version, type, 0, type.length));
+        return Digest64.append(version, bytes, 0, bytes.length);
     }
 
     private static String type(Instance instance, byte[] query) {

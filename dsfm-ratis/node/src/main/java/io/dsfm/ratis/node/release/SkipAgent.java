@@ -1,15 +1,16 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Skips.Skip;
-import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.gateway.RefusedException;
 import io.dsfm.ratis.node.log.EntryFeed;
 import io.dsfm.ratis.node.log.SkipFile;
+import io.dsfm.ratis.node.log.SlowCallStore;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.SkipRequest;
+import io.dsfm.ratis.proto.SkipStep;
 import io.dsfm.ratis.proto.SkippedInput;
 import io.dsfm.ratis.thread.Daemons;
 import java.io.IOException;
@@ -19,28 +20,27 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
-import java.util.function.LongSupplier;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's part in {@code dsfm skip}: it checks that the input has no result, and changes the node's {@link Skips}.
- * The rest follows from those. The {@link Arbitration} accepts no outcome for a held or skipped input, and the
- * {@link io.dsfm.ratis.node.instance.StallWatch} restarts the instances that are stuck on a skipped one.
+ * Changes the node's {@link Skips}: for a step of {@code dsfm skip}, after a vote of the {@link LimitAgent}, and to follow
+ * other nodes. The rest follows from those. The {@link Arbitration} accepts no outcome for a held or skipped input, and the
+ * {@link io.dsfm.ratis.node.instance.StallWatch} frees the instances that are stuck on a skipped one.
  *
  * <p>Threading: any thread; nothing blocks. Each change runs on a thread of its own, one at a time.
  */
 public final class SkipAgent {
 
     private static final Logger LOG = LoggerFactory.getLogger(SkipAgent.class);
+    /** A status lists only the latest skips. */
+    private static final int LISTED_MAX = 100;
 
     private final Execution execution;
     private final EntryFeed feed;
     private final Path group;
-    private final LongSupplier snapshotIndex;
-    private final Supplier<Watermark> watermark;
+    private final ResultTraces traces;
+    private final SlowCallStore slowCalls;
     private final Executor executor;
 
     private volatile Skips stored;
@@ -50,23 +50,22 @@ public final class SkipAgent {
      * Puts the stored skips into effect.
      *
      * @param group the directory of the {@link SkipFile}
-     * @param watermark the last released result that this node knows of
      */
-    public SkipAgent(
-            Execution execution, Path group, Skips stored, LongSupplier snapshotIndex, Supplier<Watermark> watermark) {
+    public SkipAgent(Execution execution, Path group, Skips stored, ResultTraces traces, SlowCallStore slowCalls) {
         this.execution = execution;
         this.feed = execution.feed();
         this.group = group;
         this.stored = stored;
-        this.snapshotIndex = snapshotIndex;
-        this.watermark = watermark;
+        this.traces = traces;
+        this.slowCalls = slowCalls;
         ThreadFactory threads = Daemons.named("skip");
         this.executor = task -> threads.newThread(task).start();
         feed.skips(stored);
     }
 
     public List<SkippedInput> status() {
-        return stored.all().stream()
+        List<Skip> all = stored.all();
+        return all.subList(Math.max(0, all.size() - LISTED_MAX), all.size()).stream()
                 .map(skip -> SkippedInput.newBuilder()
                         .setTerm(skip.term())
                         .setIndex(skip.index())
@@ -77,8 +76,8 @@ public final class SkipAgent {
                 .toList();
     }
 
-    public List<Skip> finalSkips() {
-        return stored.all().stream().filter(Skip::isFinal).toList();
+    public Skips stored() {
+        return stored;
     }
 
     /** Carries out one step, and returns why the input must not be skipped, or an empty string. */
@@ -88,7 +87,7 @@ public final class SkipAgent {
 
     /** Takes over the final skips of another node. */
     public CompletableFuture<Void> adopt(Skips others) {
-        return stored.all().containsAll(others.all())
+        return others.all().stream().allMatch(skip -> stored.isFinal(skip.term(), skip.position()))
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.runAsync(() -> others.all().forEach(this::skip), executor);
     }
@@ -99,7 +98,7 @@ public final class SkipAgent {
             throw new RefusedException(
                     RefusalReason.INVALID, "a skip needs a term, index, position and sequence from 1");
         }
-        Skip held = new Skip(input.getTerm(), input.getIndex(), input.getPosition(), input.getSequence(), false);
+        Skip held = new Skip(input.getTerm(), input.getIndex(), input.getPosition(), input.getSequence(), null);
         if (stored.isFinal(held.term(), held.position())) {
             return "";
         }
@@ -111,15 +110,15 @@ public final class SkipAgent {
                 return hold(held);
             }
             case CANCEL_HOLD -> store(stored.withoutHold(held));
-            case SKIP_INPUT -> {
+            case SKIP_INPUT, SKIP_INPUT_WITH_KEY -> {
                 if (!stored.all().contains(held)) {
                     throw new RefusedException(RefusalReason.FAILED, "this node does not hold the input");
                 }
-                skip(new Skip(held.term(), held.index(), held.position(), held.sequence(), true));
+                skip(held.as(request.getStep() == SkipStep.SKIP_INPUT ? SkipKind.SKIP : SkipKind.SKIP_WITH_KEY));
             }
             default ->
                 throw new RefusedException(
-                        RefusalReason.INVALID, "unknown step: step=" + request.getStepValue() + ", accepted: 1 to 4");
+                        RefusalReason.INVALID, "unknown step: step=" + request.getStepValue() + ", accepted: 1 to 5");
         }
         return "";
     }
@@ -137,11 +136,26 @@ public final class SkipAgent {
         }
     }
 
+    /** Records the group's decision to fail a call. */
+    void fail(MachineCall call) {
+        skip(new Skip(call.term(), call.index(), call.position(), call.sequence(), SkipKind.FAIL));
+    }
+
+    /** Votes to fail a call, unless an operator is skipping it. The two would give it different outcomes. */
+    synchronized void voteToFail(MachineCall call) {
+        if (stored.find(call.term(), call.position()) == null) {
+            slowCalls.advance(call, SlowCallStore.Stage.VOTED_FAIL);
+        }
+    }
+
     private synchronized void skip(Skip skip) {
         if (!stored.isFinal(skip.term(), skip.position())) {
             store(stored.with(skip));
             LOG.warn(
-                    "an operator has skipped an input: sequence={}, term={}, index={}, position={}",
+                    "{}: sequence={}, term={}, index={}, position={}",
+                    skip.kind() == SkipKind.FAIL
+                            ? "the group has failed a call that exceeded a limit"
+                            : "an operator has skipped an input",
                     skip.sequence(),
                     skip.term(),
                     skip.index(),
@@ -162,7 +176,6 @@ public final class SkipAgent {
         feed.skips(next);
     }
 
-    /** Looks for any trace of a result, also from before a restart and from other nodes. */
     private String objection(Skip input) {
         if (!feed.isOpen() || execution.isLoading()) {
             throw new RefusedException(RefusalReason.BUSY, "this node is restoring its state");
@@ -170,14 +183,12 @@ public final class SkipAgent {
         if (execution.release().highestPosition().join() >= input.position()) {
             return "it has executed the input";
         }
-        Watermark released = watermark.get();
-        if (snapshotIndex.getAsLong() >= input.index()
-                || execution.stream().newest() >= input.sequence()
-                || released.index() >= input.index() && released.sequence() >= input.sequence()) {
-            return "it knows that a result with this sequence was released";
+        String trace = traces.find(callOf(input));
+        if (!trace.isEmpty()) {
+            return trace;
         }
-        if (hasCheckpoint(input)) {
-            return "its log records that a result with this sequence was released";
+        if (slowCalls.hasVotedToFail(input.term(), input.position())) {
+            return "it has voted to fail the input, so the group needs no operator";
         }
         // An instance that is replaying may have finished the input, and released its result, before a crash.
         if (stored.find(input.term(), input.position()) == null
@@ -191,19 +202,8 @@ public final class SkipAgent {
         return "";
     }
 
-    private boolean hasCheckpoint(Skip input) {
-        Predicate<Input> isCheckpoint =
-                later -> later instanceof Input.Checkpoint checkpoint && checkpoint.sequence() >= input.sequence();
-        long through = feed.lastIndex();
-        try {
-            InputBatch batch = feed.read(input.index(), through);
-            while (batch != null && batch.inputs().stream().noneMatch(isCheckpoint)) {
-                batch = feed.read(batch.index(), through);
-            }
-            return batch != null;
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the log: " + e.getMessage(), e);
-        }
+    private static MachineCall callOf(Skip input) {
+        return new MachineCall(MachineCall.Kind.INPUT, input.term(), input.index(), input.position(), input.sequence());
     }
 
     /** Keeps the data directory from changing afterwards. */

@@ -179,6 +179,34 @@ class RemoteMachine implements PipelinedMachine {
         takeOutput(false, outputs);
     }
 
+    @Override
+    public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+        if (inFlight > 0 || !unsent.isEmpty()) {
+            throw process.lost(new IOException("it was sent an input that the group has failed since"));
+        }
+        byte[] bytes = new byte[input.remaining()];
+        input.duplicate().get(bytes);
+        int flags = flags(context.isReplay()) | MessageType.FAILED_FLAG;
+        put(
+                        MessageType.EXECUTE,
+                        context.index(),
+                        context.sequence(),
+                        context.timestampNanos(),
+                        context.clientId(),
+                        flags)
+                .put(bytes, 0, bytes.length);
+        call(timeout);
+        takeOutput(true, outputs);
+    }
+
+    @Override
+    public void failTimer(InputContext context, long timerId, Outputs outputs) {
+        int flags = flags(context.isReplay()) | MessageType.FAILED_FLAG;
+        put(MessageType.TIMER, context.index(), context.sequence(), context.timestampNanos(), timerId, flags);
+        call(timeout);
+        takeOutput(false, outputs);
+    }
+
     private void takeOutput(boolean isReplyDue, Outputs outputs) {
         require(MessageType.OUTPUT, 1 + Long.BYTES);
         boolean isFallback = (answer.body().get() & MessageType.FALLBACK_FLAG) != 0;

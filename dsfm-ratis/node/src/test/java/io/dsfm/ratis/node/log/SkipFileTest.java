@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.core.Skips;
 import io.dsfm.ratis.core.Skips.Skip;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ final class SkipFileTest {
         Skips skips = SkipFile.read(group);
         SkipFile.write(group, skips);
 
-        assertThat(skips.all()).containsExactly(new Skip(1, 5, 3, 2, true), new Skip(2, 9, 6, 4, false));
+        assertThat(skips.all()).containsExactly(new Skip(1, 5, 3, 2, SkipKind.SKIP), new Skip(2, 9, 6, 4, null));
         assertThat(file).hasContent(STORED);
         Files.writeString(file, STORED.replace("hold", "skip"));
         assertThatThrownBy(() -> SkipFile.read(group)).isInstanceOf(DamagedDataException.class);

@@ -11,6 +11,7 @@ import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.core.SkipKind;
 import io.dsfm.ratis.proto.LoggedInput;
 import io.dsfm.statemachine.Digest64;
 import io.dsfm.statemachine.InputContext;
@@ -73,8 +74,8 @@ final class InputRequestsTest {
         int paired = 0;
         Random random = new Random(1);
         for (int round = 0; round < 1_000; round++) {
-            List<Input> inputs =
-                    new ArrayList<>(List.of(new Input.Skip(random.nextInt(12)), new Input.OpenSession(7, 99)));
+            List<Input> inputs = new ArrayList<>(
+                    List.of(new Input.Skip(random.nextInt(12), SkipKind.SKIP), new Input.OpenSession(7, 99)));
             for (int i = 0; i < 8; i++) {
                 inputs.add(
                         random.nextInt(10) == 0

@@ -175,7 +175,7 @@ final class PeerSocketsTest {
             try (PeerSockets second = start("n2", 1, "n1", 0, events)) {
                 assertThat(events.next()).isEqualTo("up n1");
                 assertThat(first.knowsChanges("n2")).contains(true);
-                assertThat(first.keysVersion("n2")).contains(4);
+                assertThat(first.keysVersion("n2")).contains(5);
                 assertThat(second.isConnected("n1")).isTrue();
             }
             try (Socket earlier = new Socket(InetAddress.getLoopbackAddress(), ports.get(0))) {

@@ -89,6 +89,19 @@ final class PairedMachine implements StateMachine {
         last = wasStep ? null : mirror("", null, machine -> machine.onTimer(forSecond(context), timerId, output));
     }
 
+    @Override
+    public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+        first.failInput(context, input, outputs);
+        last = null; // there is nothing to compare, and the second machine might hang
+    }
+
+    @Override
+    public void failTimer(InputContext context, long timerId, Outputs outputs) {
+        wasStep = timerId == BACKGROUND_TIMER_ID && first.hasBackgroundWork();
+        first.failTimer(context, timerId, outputs);
+        last = null;
+    }
+
     /** The log has no steps for the second machine, so it takes them all before it is compared. */
     void finishBackgroundWork(StateMachine machine, InputContext context) {
         while (machine.hasBackgroundWork()) {

@@ -1,0 +1,188 @@
+package io.dsfm.ratis.node.instance;
+
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.SkipKind;
+import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.log.SlowCallStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds an instance back at an input or timer until the group has decided about it: before a call that has crashed the
+ * node, after an attempt that was aborted, and after a slow call whose outcome the node withholds. Until then, neither a
+ * result, a query, a snapshot nor an acknowledgement can reflect the call.
+ *
+ * <p>Threading: the instance's thread. Any thread may call {@link #waiting}.
+ */
+final class CallGate {
+
+    /** Operators filter these lines by the instance's logger. */
+    private static final Logger LOG = LoggerFactory.getLogger(Instance.class);
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** Enough for a vote. If that does not fail an aborted call, only an attempt with wider limits can settle it. */
+    private static final long ABORTED_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** Enough for {@code dsfm skip}. The cause of a crash may also pass, so the call is then tried again. */
+    private static final long CRASHED_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    /** Why the instance waits. */
+    enum Reason {
+        CRASHED,
+        ABORTED,
+        /** The call was aborted despite the wider limits of a replay. */
+        ABORTED_IN_REPLAY,
+        FINISHED
+    }
+
+    record Wait(MachineCall call, Reason reason) {}
+
+    /** The instance cannot continue from the middle of its entry, and must be rebuilt. */
+    static final class GivenUp extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    final LastCalls.Slot slot;
+
+    private final Instance instance;
+    private final EntryFeed feed;
+    private final SlowCallStore slowCalls;
+    private final LastCalls lastCalls;
+    /** The crashes of the previous process whose call this instance has yet to reach. */
+    private final List<LastCalls.Crash> crashes;
+
+    private long lastCrashPosition;
+    private volatile @Nullable Wait waiting;
+
+    CallGate(Instance instance, EntryFeed feed, SlowCallStore slowCalls, LastCalls lastCalls) {
+        this.instance = instance;
+        this.feed = feed;
+        this.slowCalls = slowCalls;
+        this.lastCalls = lastCalls;
+        this.slot = lastCalls.slot(instance.ordinal());
+        this.crashes = new ArrayList<>(lastCalls.crashes());
+        crashes.removeIf(crash -> !crash.call().isSkippable());
+        crashes.forEach(crash ->
+                lastCrashPosition = Math.max(lastCrashPosition, crash.call().position()));
+    }
+
+    @Nullable
+    Wait waiting() {
+        return waiting;
+    }
+
+    /** Whether a call can pass without a closer look. This is all that an ordinary call pays. */
+    boolean isOpenAt(long position) {
+        return position > slowCalls.lastPosition()
+                && position > feed.skips().lastPosition()
+                && position > lastCrashPosition;
+    }
+
+    /** Precedes the first attempt, and returns whether the group has failed the call. */
+    boolean beforeCall(MachineCall call) {
+        if (skipOf(call) == null && takeCrash(call)) {
+            Fault fault = Fault.crashed(call);
+            instance.faults().set(fault);
+            LOG.error(
+                    "instance {}, instance={}; waiting for up to {} s before it is tried again, see 'dsfm skip --help'",
+                    fault,
+                    instance,
+                    TimeUnit.NANOSECONDS.toSeconds(CRASHED_NANOS));
+            await(new Wait(call, Reason.CRASHED), CRASHED_NANOS);
+        }
+        return skipOf(call) == SkipKind.FAIL;
+    }
+
+    /** A service's call is held back after one real crash, because the group then decides about it within seconds. */
+    private boolean takeCrash(MachineCall call) {
+        boolean isService = !instance.provider().callTimeLimit().isZero();
+        return crashes.removeIf(
+                crash -> crash.call().equals(call) && (crash.isRepeated() || crash.isSuspect() && isService));
+    }
+
+    /** Returns whether the group has failed the call, or false if it is to be attempted again. */
+    boolean afterAbort(MachineCall call, Throwable cause, boolean wasReplay) {
+        if (skipOf(call) == null && !isTruncated(call) && !isQuarantined()) {
+            Fault fault = new Fault(Fault.Kind.ABORTED, call, cause);
+            instance.faults().set(fault);
+            LOG.warn("instance {}, instance={}; the group decides whether it fails", fault, instance, cause);
+        }
+        if (wasReplay) {
+            await(new Wait(call, Reason.ABORTED_IN_REPLAY), Long.MAX_VALUE);
+        } else {
+            await(new Wait(call, Reason.ABORTED), ABORTED_NANOS);
+        }
+        if (skipOf(call) == SkipKind.FAIL) {
+            return true;
+        }
+        if (wasReplay || isQuarantined() || isFinishedByAnother(call)) {
+            throw new ExecutionException(
+                    "this instance cannot finish a call that may have a result: sequence=" + call.sequence() + ", "
+                            + cause.getMessage(),
+                    cause);
+        }
+        return false;
+    }
+
+    private boolean isFinishedByAnother(MachineCall call) {
+        MachineCall finished = lastCalls.finished();
+        return finished.term() == call.term() && finished.position() >= call.position();
+    }
+
+    /** Returns once the call's outcome may become a result. */
+    void afterCall(MachineCall call) {
+        if (slowCalls.isWithheld(call)) {
+            await(new Wait(call, Reason.FINISHED), Long.MAX_VALUE);
+        }
+        if (skipOf(call) != null) {
+            throw new GivenUp();
+        }
+    }
+
+    /** Returns when the call is kept or failed, the instance has no say any more, or the time is up. */
+    private void await(Wait wait, long timeoutNanos) {
+        MachineCall call = wait.call;
+        slot.onIdle(); // the call is not to blame if the process ends now
+        waiting = wait;
+        try {
+            long startNanos = System.nanoTime();
+            while (skipOf(call) != SkipKind.FAIL) {
+                if (skipOf(call) != null || isTruncated(call) || instance.isEnded()) {
+                    throw new GivenUp();
+                }
+                boolean isHeld = feed.skips().find(call.term(), call.position()) != null;
+                boolean isOverdue = System.nanoTime() - startNanos > timeoutNanos && !isHeld;
+                if (slowCalls.stageOf(call) == SlowCallStore.Stage.KEPT || isOverdue || isQuarantinedIn(wait)) {
+                    return;
+                }
+                LockSupport.parkNanos(this, POLL_NANOS);
+            }
+        } finally {
+            waiting = null;
+        }
+    }
+
+    private boolean isQuarantinedIn(Wait wait) {
+        return (wait.reason == Reason.ABORTED || wait.reason == Reason.ABORTED_IN_REPLAY) && isQuarantined();
+    }
+
+    private boolean isQuarantined() {
+        return instance.state() == InstanceState.QUARANTINED;
+    }
+
+    @Nullable
+    SkipKind skipOf(MachineCall call) {
+        return call.isSkippable() ? feed.skips().kindOf(call.term(), call.position()) : null;
+    }
+
+    boolean isTruncated(MachineCall call) {
+        long term = call.isSkippable() ? feed.termAt(call.index()) : UncommittedTail.NO_TERM;
+        return term != call.term() && term != UncommittedTail.NO_TERM;
+    }
+}

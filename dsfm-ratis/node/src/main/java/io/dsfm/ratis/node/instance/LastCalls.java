@@ -1,0 +1,211 @@
+package io.dsfm.ratis.node.instance;
+
+import io.dsfm.ratis.core.MachineCall;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records which call each instance is in, and the last one that it has finished, in a memory-mapped file. After a crash of
+ * the process, the node thus knows in which call it died, and whether a call may have had a result. A crash of the machine
+ * may leave older values, so the file includes the kernel's boot id.
+ *
+ * <p>Threading: each instance writes its own {@link Slot}, which costs a few memory stores per call. Another thread reads
+ * after it has stopped that thread at a safepoint.
+ */
+public final class LastCalls {
+
+    private static final String FILE = "last-calls";
+    /** Two cache lines, so that no two instances share one. The header has the same size. */
+    private static final int SLOT_BYTES = 128;
+
+    // The header.
+    private static final int BOOT_BYTES = 64;
+    private static final int COMPLETE_AFTER = BOOT_BYTES;
+    private static final int PID = COMPLETE_AFTER + 8;
+    private static final int START_MILLIS = PID + 8;
+
+    // A slot. A call is its term, index, position and sequence. A query has its digest in place of the position.
+    private static final int STATE = 0;
+    private static final int CURRENT = 8;
+    private static final int FINISHED = 40;
+    private static final int CRASHED_BEFORE = 72;
+    private static final int IS_SUSPECT = 104;
+
+    private static final long IDLE = 0;
+    private static final long INPUT = 1;
+    private static final long TIMER = 2;
+    private static final long QUERY = 3;
+
+    private static final Comparator<MachineCall> IN_LOG_ORDER =
+            Comparator.comparingLong(MachineCall::term).thenComparingLong(MachineCall::position);
+
+    /**
+     * A call in which the previous process ended.
+     *
+     * @param isRepeated whether an earlier process also ended in it
+     * @param isSuspect whether the JVM crashed, or the call was filling the heap. Otherwise, it may just have been killed
+     */
+    public record Crash(MachineCall call, boolean isRepeated, boolean isSuspect) {}
+
+    private final ByteBuffer file;
+    private final List<Slot> slots = new ArrayList<>();
+    private final List<Crash> crashes = new ArrayList<>();
+
+    /** The record of one instance. */
+    public static final class Slot {
+
+        private final ByteBuffer bytes;
+
+        private Slot(ByteBuffer bytes) {
+            this.bytes = bytes;
+        }
+
+        void onEnter(MachineCall.Kind kind, long term, long index, long position, long sequence) {
+            put(CURRENT, term, index, position, sequence);
+            bytes.putLong(IS_SUSPECT, 0);
+            bytes.putLong(STATE, kind == MachineCall.Kind.INPUT ? INPUT : TIMER);
+        }
+
+        void onQuery(long digest) {
+            put(CURRENT, 0, 0, digest, 0);
+            bytes.putLong(IS_SUSPECT, 0);
+            bytes.putLong(STATE, QUERY);
+        }
+
+        /** The call that was entered last has an output. A replay of an earlier call changes nothing. */
+        void onFinished() {
+            long term = bytes.getLong(CURRENT);
+            long position = bytes.getLong(CURRENT + 16);
+            long lastTerm = bytes.getLong(FINISHED);
+            if (term > lastTerm || term == lastTerm && position > bytes.getLong(FINISHED + 16)) {
+                put(FINISHED, term, bytes.getLong(CURRENT + 8), position, bytes.getLong(CURRENT + 24));
+            }
+        }
+
+        void onIdle() {
+            bytes.putLong(STATE, IDLE);
+        }
+
+        /** The current call is to blame if the process ends. Any thread. */
+        void suspect() {
+            bytes.putLong(IS_SUSPECT, 1);
+        }
+
+        /** Writes the term first, so that a crash in between overstates how far the instance came. */
+        private void put(int at, long term, long index, long position, long sequence) {
+            bytes.putLong(at, term);
+            bytes.putLong(at + 8, index);
+            bytes.putLong(at + 16, position);
+            bytes.putLong(at + 24, sequence);
+        }
+
+        private MachineCall call(MachineCall.Kind kind, int at) {
+            return new MachineCall(
+                    kind, bytes.getLong(at), bytes.getLong(at + 8), bytes.getLong(at + 16), bytes.getLong(at + 24));
+        }
+
+        /** Returns the call in which the previous process ended, and remembers it for the next process. */
+        private @Nullable Crash takeCrash(boolean hasReport) {
+            long state = bytes.getLong(STATE);
+            if (state == IDLE) {
+                return null;
+            }
+            MachineCall.Kind kind = state == INPUT
+                    ? MachineCall.Kind.INPUT
+                    : state == TIMER ? MachineCall.Kind.TIMER : MachineCall.Kind.QUERY;
+            MachineCall call = call(kind, CURRENT);
+            Crash crash = new Crash(
+                    call, call.equals(call(kind, CRASHED_BEFORE)), hasReport || bytes.getLong(IS_SUSPECT) != 0);
+            put(CRASHED_BEFORE, call.term(), call.index(), call.position(), call.sequence());
+            onIdle();
+            return crash;
+        }
+    }
+
+    private LastCalls(ByteBuffer file) {
+        this.file = file;
+        for (int at = SLOT_BYTES; at + SLOT_BYTES <= file.capacity(); at += SLOT_BYTES) {
+            slots.add(new Slot(file.slice(at, SLOT_BYTES).order(ByteOrder.LITTLE_ENDIAN)));
+        }
+    }
+
+    /**
+     * Opens or creates the file. It keeps the slots of instances that are no longer configured.
+     *
+     * @param bootId empty if the system has none
+     */
+    public static LastCalls open(Path directory, int instances, byte[] bootId) throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                directory.resolve(FILE),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE)) {
+            // Allocate the whole file first: writing to an unallocated mapped page on a full disk kills the process.
+            int sizeBytes = (int) Math.max(channel.size(), (instances + 1L) * SLOT_BYTES);
+            ByteBuffer missing = ByteBuffer.allocate(sizeBytes - (int) channel.size());
+            while (missing.hasRemaining()) {
+                channel.write(missing, sizeBytes - missing.remaining());
+            }
+            MappedByteBuffer file = channel.map(FileChannel.MapMode.READ_WRITE, 0, sizeBytes);
+            LastCalls calls = new LastCalls(file);
+            calls.takeOver(bootId);
+            return calls;
+        }
+    }
+
+    private void takeOver(byte[] bootId) {
+        byte[] boot = Arrays.copyOf(bootId, BOOT_BYTES);
+        if (bootId.length == 0 || !file.slice(0, BOOT_BYTES).equals(ByteBuffer.wrap(boot))) {
+            file.putLong(COMPLETE_AFTER, Long.MAX_VALUE);
+            file.put(0, boot);
+        }
+        boolean hasReport = new CrashReport(file.getLong(PID), file.getLong(START_MILLIS)).exists();
+        for (Slot slot : slots) {
+            Crash crash = slot.takeCrash(hasReport);
+            if (crash != null) {
+                crashes.add(crash);
+            }
+        }
+        file.putLong(PID, CrashReport.OF_THIS_PROCESS.pid());
+        file.putLong(START_MILLIS, CrashReport.OF_THIS_PROCESS.startMillis());
+    }
+
+    Slot slot(int ordinal) {
+        return slots.get(ordinal);
+    }
+
+    /** Returns the calls in which the previous process ended. */
+    public List<Crash> crashes() {
+        return crashes;
+    }
+
+    /** Returns the furthest call that any instance is known to have finished. Its kind is not recorded. */
+    public MachineCall finished() {
+        return slots.stream()
+                .map(slot -> slot.call(MachineCall.Kind.CALL, FINISHED))
+                .max(IN_LOG_ORDER)
+                .orElseThrow();
+    }
+
+    /** Whether no instance has ever finished this call, even before a crash of the machine or the loss of a disk. */
+    public boolean isSurelyUnfinished(MachineCall call) {
+        return call.index() > file.getLong(COMPLETE_AFTER) && IN_LOG_ORDER.compare(finished(), call) < 0;
+    }
+
+    /** The node has the leader's log up to this index. No later entry can date from before this record began. */
+    public void onCaughtUp(long lastIndex) {
+        if (file.getLong(COMPLETE_AFTER) == Long.MAX_VALUE) {
+            file.putLong(COMPLETE_AFTER, lastIndex);
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.dsfm.ratis.node.instance;
+
+import io.dsfm.ratis.core.LimitVote.Standing;
+import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.core.SkipKind;
+import java.io.IOError;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that an instance has {@link Trouble} with a service's input or timer. It decides nothing.
+ *
+ * <pre>
+ * RUNNING    the call has taken a fifth of the time limit, so its outcome now needs a vote
+ * OVER       it has taken the whole limit, was aborted, or has stopped the instance
+ * FAR_OVER   it has taken three times the limit, was aborted in a replay, has stopped the instance twice, or has crashed
+ *            the node
+ * FINISHED   it has an outcome, which the node withholds
+ * </pre>
+ *
+ * <p>Threading: the thread of the {@link StallWatch}. Any thread may call {@link #trouble}.
+ */
+final class LimitWatch {
+
+    private static final int SLOW_DIVISOR = 5;
+    private static final int FAR_FACTOR = 3;
+
+    /** The limit of a method that keeps failing. Otherwise, each queued retry would stop the group for a whole limit. */
+    private static final long REDUCED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** This many failures within the period reduce a method's limit. */
+    private static final int FAILURES_TO_REDUCE = 2;
+
+    private static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(5);
+    /** Enough for a vote. If that does not fail a call that has stopped the instance, the instance tries once more. */
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private record Failure(String method, long nanos) {}
+
+    /** What is known about the call that the instance has yet to get past. It outlasts a rebuild. */
+    private static final class Watched {
+        private final MachineCall call;
+        private final long sinceNanos;
+        private Standing standing = Standing.RUNNING;
+        /** Null until it is needed, since it takes a stack trace. */
+        private @Nullable String method;
+
+        private @Nullable Fault lastStop;
+        private int stops;
+
+        private Watched(MachineCall call, long sinceNanos) {
+            this.call = call;
+            this.sinceNanos = sinceNanos;
+        }
+
+        private void reach(Standing reached) {
+            standing = reached.compareTo(standing) > 0 ? reached : standing;
+        }
+    }
+
+    private final Instance instance;
+    private final CallGate gate;
+    private final ArrayDeque<Failure> failures = new ArrayDeque<>();
+
+    private @Nullable Watched watched;
+    private volatile @Nullable Trouble trouble;
+
+    LimitWatch(Instance instance) {
+        this.instance = instance;
+        this.gate = instance.gate();
+    }
+
+    @Nullable
+    Trouble trouble() {
+        return trouble;
+    }
+
+    /**
+     * Updates the {@link #trouble}.
+     *
+     * @param sample the call in progress, which has been running for {@code runningNanos}
+     */
+    void tick(CallMarker.@Nullable Sample sample, long runningNanos, long nowNanos) {
+        forgetIfOver(sample, nowNanos);
+        CallGate.Wait wait = gate.waiting();
+        Fault fault = instance.faults().current();
+        if (wait != null) {
+            watch(wait.call(), nowNanos).reach(standingOf(wait.reason()));
+        } else if (sample != null && sample.call().isSkippable() && runningNanos >= REDUCED_NANOS) {
+            onRunning(sample, runningNanos, nowNanos);
+        } else if (fault != null && hasStoppedInstance(fault) && limitNanos() > 0) {
+            onStopped(fault, nowNanos);
+        }
+        publish(runningNanos, nowNanos);
+    }
+
+    private static Standing standingOf(CallGate.Reason reason) {
+        return switch (reason) {
+            case ABORTED -> Standing.OVER;
+            case ABORTED_IN_REPLAY, CRASHED -> Standing.FAR_OVER;
+            case FINISHED -> Standing.FINISHED;
+        };
+    }
+
+    private Watched watch(MachineCall call, long sinceNanos) {
+        if (watched == null || !watched.call.equals(call)) {
+            watched = new Watched(call, sinceNanos);
+        }
+        return watched;
+    }
+
+    private void onRunning(CallMarker.Sample sample, long runningNanos, long nowNanos) {
+        if (limitNanos() == 0 || gate.skipOf(sample.call()) != null) {
+            return;
+        }
+        Watched running = watch(sample.call(), nowNanos - runningNanos);
+        if (running.method == null) {
+            running.method = Fault.methodOnStack(Fault.stackOf(sample.marker().thread));
+        }
+        if (runningNanos / FAR_FACTOR >= limitNanos()) {
+            running.reach(Standing.FAR_OVER);
+        } else if (runningNanos >= limitNanosOf(running)) {
+            running.reach(Standing.OVER);
+        }
+    }
+
+    /** A failure of the storage is not the call's fault, unless the call has left it no memory or stack. */
+    private static boolean hasStoppedInstance(Fault fault) {
+        boolean isOfStorage = fault.cause() instanceof IOError;
+        for (Throwable cause = fault.cause(); cause != null && isOfStorage; cause = cause.getCause()) {
+            isOfStorage = !(cause instanceof VirtualMachineError);
+        }
+        return fault.call().isSkippable()
+                && (fault.kind() == Fault.Kind.LOST || fault.kind() == Fault.Kind.THREW && !isOfStorage);
+    }
+
+    /** A host process that is lost once may just have been killed, and is replaced in any case. */
+    @SuppressWarnings("ReferenceEquality") // each stop has a fault of its own
+    private void onStopped(Fault fault, long nowNanos) {
+        if (gate.skipOf(fault.call()) != null || gate.isTruncated(fault.call())) {
+            return;
+        }
+        Watched stopped = watch(fault.call(), nowNanos);
+        if (stopped.lastStop != fault) {
+            stopped.lastStop = fault;
+            stopped.stops++;
+        }
+        if (stopped.stops > 1) {
+            stopped.reach(Standing.FAR_OVER);
+        } else if (fault.kind() == Fault.Kind.THREW) {
+            stopped.reach(Standing.OVER);
+            boolean isDue = nowNanos - stopped.sinceNanos >= RETRY_NANOS;
+            if (isDue && instance.state() == InstanceState.STOPPED && instance.isNeeded()) {
+                instance.allowAnySnapshot(); // the rebuild is a replay, and so has wider limits
+            }
+        }
+    }
+
+    private void forgetIfOver(CallMarker.@Nullable Sample sample, long nowNanos) {
+        while (!failures.isEmpty() && nowNanos - failures.getFirst().nanos > PERIOD_NANOS) {
+            failures.removeFirst();
+        }
+        if (watched == null) {
+            return;
+        }
+        MachineCall call = watched.call;
+        SkipKind skip = gate.skipOf(call);
+        if (skip == SkipKind.FAIL && watched.method != null) {
+            failures.add(new Failure(watched.method, nowNanos));
+        }
+        boolean isPassed = instance.progress().position() >= call.position()
+                || sample != null && sample.call().position() > call.position();
+        if (skip != null || isPassed || gate.isTruncated(call)) {
+            watched = null;
+        }
+    }
+
+    private void publish(long runningNanos, long nowNanos) {
+        if (watched == null) {
+            trouble = null;
+            return;
+        }
+        boolean isSlow = watched.standing != Standing.RUNNING || runningNanos >= limitNanos() / SLOW_DIVISOR;
+        boolean hasWaited = nowNanos - watched.sinceNanos >= limitNanosOf(watched);
+        trouble = isSlow ? new Trouble(watched.call, watched.standing, hasWaited) : null;
+    }
+
+    /** Returns 0 unless the instance runs a service. */
+    private long limitNanos() {
+        return instance.provider().callTimeLimit().toNanos();
+    }
+
+    private long limitNanosOf(Watched call) {
+        long recent = failures.stream()
+                .filter(failure -> failure.method.equals(call.method))
+                .count();
+        return recent >= FAILURES_TO_REDUCE ? REDUCED_NANOS : limitNanos();
+    }
+}
