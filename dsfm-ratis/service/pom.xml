@@ -153,7 +153,7 @@
                             <relocations>
                                 <relocation>
                                     <pattern>org.objectweb.asm</pattern>
-                                    <shadedPattern>io.dsfm.service.meter.asm</shadedPattern>
+                                    <shadedPattern>io.dsfm.service.guard.asm</shadedPattern>
                                 </relocation>
                             </relocations>
                             <filters>

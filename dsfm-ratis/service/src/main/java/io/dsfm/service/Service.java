@@ -36,9 +36,11 @@ import java.lang.annotation.Target;
  * a snapshot. Take the time, ids and random numbers from the context, and do no I/O.
  *
  * <p>Failure: each call is a transaction. A {@link Rejection} undoes it. So does any other exception, which the node logs,
- * while the caller gets {@link Code#INTERNAL}. The same happens to a call that recurses without end, or exceeds
- * {@link #steps} or {@link #memoryBytes}. Any other {@link VirtualMachineError}, a {@link LinkageError} or an
- * {@link java.io.IOError} may not occur on other nodes, and therefore stops the instance.
+ * while the caller gets {@link Code#INTERNAL}. A call that recurses without end, exceeds {@link #steps} or
+ * {@link #memoryBytes}, or gets a {@link VirtualMachineError}, even one that it catches, is aborted. So is a call that ends
+ * with a {@link LinkageError} or an {@link java.io.IOError}. These limits only detect trouble, and an aborted execution has
+ * no output. The group decides once whether the call fails with {@link Code#INTERNAL}, and records that in the log, which
+ * every node and every replay follows.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -74,14 +76,16 @@ public @interface Service {
     int outputBytes() default 256 * 1024;
 
     /**
-     * The work that one call may do, at least a million. A step is about one bytecode instruction, and the default takes up to
-     * a few seconds. A call that exceeds it fails. Changing it requires a new {@link #version}.
+     * The time that one call may take, in nanoseconds: 5 s by default. It must be at least a million, and less than 1 s
+     * counts as 1 s. A call that exceeds it is aborted, and the group decides whether it fails. Changing it needs no new
+     * {@link #version}.
      */
     long steps() default 5_000_000_000L;
 
     /**
-     * The memory that one call may allocate, including its garbage and the rows that it writes, at least 1 MiB. A call that
-     * exceeds it fails. Changing it requires a new {@link #version}.
+     * The memory that one call may keep, including the rows that it writes but not its garbage, at least 1 MiB. A call that
+     * is seen to keep more, or an eighth of it while the heap is nearly full, is aborted, and the group decides whether it
+     * fails. Changing it needs no new {@link #version}.
      */
     long memoryBytes() default 128 << 20;
 }

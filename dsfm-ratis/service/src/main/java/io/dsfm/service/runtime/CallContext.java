@@ -2,7 +2,6 @@ package io.dsfm.service.runtime;
 
 import com.google.protobuf.Message;
 import io.dsfm.service.Context;
-import io.dsfm.service.meter.Meter;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.statemachine.Digest64;
@@ -26,6 +25,7 @@ final class CallContext implements Context {
     private static volatile boolean hasWarned;
 
     private final Definition definition;
+    private final Rows rows;
     private final Access access;
     private final SystemTables system;
     private final Effects effects;
@@ -41,8 +41,9 @@ final class CallContext implements Context {
 
     private String queryCaller = "";
 
-    CallContext(Definition definition, Access access, SystemTables system, Effects effects) {
+    CallContext(Definition definition, Rows rows, Access access, SystemTables system, Effects effects) {
         this.definition = definition;
+        this.rows = rows;
         this.access = access;
         this.system = system;
         this.effects = effects;
@@ -124,7 +125,6 @@ final class CallContext implements Context {
                 .getFullName();
         int type = eventType(name);
         byte[] bytes = new Envelope(name, Canonical.encode(event)).encode();
-        Meter.onRead(true, bytes.length); // even if it is too large, and the handler catches the rejection
         effects.event(type, bytes);
     }
 
@@ -187,5 +187,6 @@ final class CallContext implements Context {
                     "a Context can be used only during a command or timer handler, and only on its thread"
                             + "; a query can use only the caller");
         }
+        rows.poll();
     }
 }

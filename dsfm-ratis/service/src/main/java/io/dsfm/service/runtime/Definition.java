@@ -6,12 +6,14 @@ import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.dsfm.service.Service;
 import io.dsfm.service.State;
+import io.dsfm.service.guard.MigrationGuard;
 import io.dsfm.service.schema.Catalog;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.store.HeapStore;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Modifier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A service class that has been checked against its .proto file.
  *
- * <p>Threading: immutable.
+ * <p>Threading: thread-safe.
  *
  * @param firstCatalog the encoded catalog of a new state; do not modify it
  */
@@ -33,7 +35,8 @@ record Definition(
         Handlers handlers,
         Schema schema,
         byte[] firstCatalog,
-        Logger log) {
+        Logger log,
+        MigrationGuard migrations) {
 
     private static final Pattern APPLICATION = Pattern.compile("[a-z0-9-]{1,64}");
     /** Leaves room for the engine's name in the name of a variant. */
@@ -42,6 +45,7 @@ record Definition(
     private static final int OUTPUT_BYTES_MIN = 1024;
     private static final int OUTPUT_BYTES_MAX = 16 << 20;
     private static final long STEPS_MIN = 1_000_000;
+    private static final long TIME_LIMIT_NANOS_MIN = 1_000_000_000;
     private static final long MEMORY_BYTES_MIN = 1 << 20;
 
     /** Checks a class, and throws an {@link IllegalArgumentException} that lists all its problems. */
@@ -79,7 +83,17 @@ record Definition(
                 .toList();
         Schema schema = Schema.of(descriptor, tables, timers);
         return new Definition(
-                service, constructor, handlers, schema, Catalog.of(schema).encode(), LoggerFactory.getLogger(type));
+                service,
+                constructor,
+                handlers,
+                schema,
+                Catalog.of(schema).encode(),
+                LoggerFactory.getLogger(type),
+                new MigrationGuard(timeLimit(service), service.memoryBytes()));
+    }
+
+    static Duration timeLimit(Service service) {
+        return Duration.ofNanos(Math.max(service.steps(), TIME_LIMIT_NANOS_MIN));
     }
 
     Class<?> type() {

@@ -3,19 +3,22 @@ package io.dsfm.service.runtime;
 import com.google.protobuf.Message;
 import io.dsfm.service.Code;
 import io.dsfm.service.Rejection;
-import io.dsfm.service.meter.Budget;
-import io.dsfm.service.meter.MeteredCall;
-import io.dsfm.service.meter.Overrun;
+import io.dsfm.service.guard.Aborted;
+import io.dsfm.service.guard.Attempt;
+import io.dsfm.service.guard.CallGuard;
+import io.dsfm.service.guard.MigrationGuard;
 import io.dsfm.service.wire.Canonical;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.service.wire.Reply;
 import io.dsfm.statemachine.InputContext;
 import io.dsfm.statemachine.Outputs;
 import io.dsfm.statemachine.StateMachine;
+import java.io.IOError;
 import java.io.IOException;
 import java.lang.invoke.MethodHandle;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +28,14 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * the handler returns              commit; publish the reply, events and timer changes
  * it throws a Rejection            undo; reply with the rejection
- * it exceeds its budget            undo; mark the output as failed; reply INTERNAL
- * it throws a JVM or storage error propagate, which stops the instance
+ * it is stopped, or the JVM fails  undo; mark the execution as aborted; no output
+ * the storage engine fails         propagate, which stops the instance
  * it throws anything else          undo; mark the output as failed; reply INTERNAL
  * </pre>
  */
 final class Dispatcher {
+
+    private record Abort(long sequence, String method, Aborted cause) {}
 
     private static final long INDEX_RETRY_NANOS = 1_000_000_000L;
 
@@ -42,18 +47,19 @@ final class Dispatcher {
     private final Effects effects;
     private final CallContext context;
     final Failures failures;
-    private final Overruns overruns;
+    private final CallGuard guard;
     final Object service;
+    private @Nullable Abort lastAbort;
 
-    Dispatcher(Definition definition, Rows rows) {
+    Dispatcher(Definition definition, Rows rows, CallGuard guard) {
         int outputBytesMax = definition.service().outputBytes();
         this.definition = definition;
         this.rows = rows;
         this.system = new SystemTables(rows, definition.handlers().timers());
         this.effects = new Effects(outputBytesMax);
-        this.context = new CallContext(definition, access, system, effects);
+        this.context = new CallContext(definition, rows, access, system, effects);
         this.failures = new Failures(definition.log(), outputBytesMax);
-        this.overruns = new Overruns(rows, definition.service());
+        this.guard = guard;
         this.indexes = new Indexes(rows, access, definition.service().version());
         this.service = definition.newService(indexes.tables, access);
     }
@@ -70,9 +76,11 @@ final class Dispatcher {
                 reply = failures.unknownMethod(envelope.name());
             } else {
                 method = handler.name();
-                Message request = Canonical.parseRequest(handler.request(), envelope.body());
-                reply = respond(handler, callForInput(handler, request, envelope.body(), input));
+                reply = answer(handler, envelope.body(), input.isReplay(), this::restart);
             }
+        } catch (Aborted aborted) {
+            abort(input, method, aborted, outputs);
+            return;
         } catch (Rejection rejection) {
             undo();
             reply = failures.rejected(method, rejection);
@@ -87,48 +95,62 @@ final class Dispatcher {
 
     void onTimer(InputContext input, long timerId, Outputs outputs) {
         if (timerId == StateMachine.BACKGROUND_TIMER_ID) {
-            List<Runnable> steps = indexes.steps();
-            if (!steps.isEmpty()) {
-                rows.begin();
-                steps.get((int) (input.sequence() % steps.size()))
-                        .run(); // a long fill must not hold up another index's check
-                rows.commit();
-            }
+            stepIndex(input, outputs);
             return;
         }
-        // The node has already removed the timer, so its row is deleted in a transaction of its own.
         rows.begin();
         SystemTables.Timer timer = system.removeTimer(timerId);
-        rows.commit();
         if (timer == null) {
+            rows.commit();
             outputs.markFailed(new IllegalStateException("a timer fired that is not pending: timerId=" + timerId));
             return;
         }
         Handler handler = timer.handler();
         context.onInput(input);
-        rows.begin();
-        boolean hasFullBudget =
-                overruns.isFull(overruns.ofInput(handler.name(), timer.message(), input.timestampNanos()));
         try {
-            callForInput(handler, Canonical.parseStored(handler.request(), timer.message()), timer.message(), input);
+            run(
+                    handler.name(),
+                    input.isReplay(),
+                    attempt -> call(handler, Canonical.parseStored(handler.request(), timer.message())),
+                    () -> {
+                        restart();
+                        system.removeTimer(timerId);
+                    });
             effects.requireRoomFor(0);
+        } catch (Aborted aborted) {
+            abort(input, handler.name(), aborted, outputs);
+            return;
         } catch (Rejection rejection) {
             undo();
             if (indexes.hasThrown(rejection)) { // a timer has no caller who would retry
-                system.restoreTimer(timerId, timer);
                 effects.schedule(timerId, input.timestampNanos() + INDEX_RETRY_NANOS);
-            } else if (!input.isReplay()) {
-                failures.logRejectedTimer(handler.name(), input.sequence(), rejection);
+            } else {
+                system.removeTimer(timerId);
+                if (!input.isReplay()) {
+                    failures.logRejectedTimer(handler.name(), input.sequence(), rejection);
+                }
             }
         } catch (Throwable thrown) {
             fail(thrown, outputs);
-            if (thrown instanceof Overrun && !hasFullBudget) { // it may be sound, and has no caller who would retry
-                system.restoreTimer(timerId, timer);
-                effects.schedule(timerId, input.timestampNanos() + Overruns.PERIOD.toNanos());
-            }
+            system.removeTimer(timerId);
         }
         rows.commit();
         effects.publish(outputs);
+    }
+
+    void failInput(InputContext input, ByteBuffer bytes, Outputs outputs) {
+        rows.requireUsable();
+        String method = methodOf(bytes);
+        outputs.markFailed(causeOfFailure(input, method));
+        outputs.reply(failures.failedInput(method, input.sequence()));
+    }
+
+    void failTimer(InputContext input, long timerId, Outputs outputs) {
+        rows.begin();
+        SystemTables.Timer timer = system.removeTimer(timerId);
+        rows.commit();
+        outputs.markFailed(
+                causeOfFailure(input, timer == null ? "" : timer.handler().name()));
     }
 
     byte[] query(String caller, ByteBuffer bytes, BiConsumer<String, Throwable> onFailure) {
@@ -147,13 +169,12 @@ final class Dispatcher {
                         Code.INVALID_ARGUMENT,
                         "the method is a command, not a query: method=" + method + "; submit it as an input");
             }
-            return respond(handler, callForQuery(handler, envelope.body()));
+            return answer(handler, envelope.body(), false, () -> {});
         } catch (Rejection rejection) {
             rows.requireUsable();
             return failures.rejected(method, rejection);
         } catch (Throwable thrown) {
-            Failures.throwIfFatal(thrown);
-            rows.requireUsable();
+            throwIfBroken(thrown);
             onFailure.accept(method, thrown);
             return failures.failedQuery(method);
         }
@@ -161,30 +182,74 @@ final class Dispatcher {
 
     /** Runs the migration method, if there is one, and returns the catalog after it. Its writes cannot be undone. */
     byte[] migrate(int fromVersion, byte[] catalog) throws IOException {
-        indexes.onActivated(fromVersion);
         MethodHandle migration = definition.handlers().migration();
-        if (migration == null) {
+        if (migration == null && indexes.isEmpty()) {
             return catalog;
         }
-        Migrator migrator = new Migrator(definition.schema(), catalog, rows, system, indexes.tables);
+        Migrator migrator =
+                migration == null ? null : new Migrator(definition.schema(), catalog, rows, system, indexes.tables);
+        long rowCount =
+                rows.rowCounts().values().stream().mapToLong(Long::longValue).sum();
         try {
-            MeteredCall.runOnce("@Migration", overruns.ofMigration(), () -> {
-                access.enter(Access.Phase.MIGRATION);
-                try (migrator) {
-                    migrator.open();
-                    migration.invoke(service, fromVersion, migrator);
-                    return null;
-                } finally {
-                    access.leave();
+            definition.migrations().run(new MigrationGuard.Source(fromVersion, rows.digest(), rowCount), attempt -> {
+                rows.attempt = attempt; // stays after a failure, and keeps a thread that was left behind from the store
+                indexes.onActivated(fromVersion);
+                if (migration != null && migrator != null) {
+                    access.enter(Access.Phase.MIGRATION);
+                    try (migrator) {
+                        migrator.open();
+                        migration.invoke(service, fromVersion, migrator);
+                    } finally {
+                        access.leave();
+                    }
                 }
+                return true;
             });
         } catch (Throwable thrown) {
-            Failures.throwIfFatal(thrown);
-            rows.requireUsable();
-            throw new IOException("the migration failed: fromVersion=" + fromVersion + ", cause=" + thrown, thrown);
+            throwIfBroken(thrown);
+            // A node recognizes the first wording, and tries again if the log says that the migration has succeeded.
+            String what = thrown instanceof Aborted ? "the migration exceeded a limit" : "the migration failed";
+            throw new IOException(what + ": fromVersion=" + fromVersion + ", cause=" + thrown, thrown);
         }
+        rows.attempt = null;
         rows.requireUsable();
-        return migrator.catalog();
+        return migrator == null ? catalog : migrator.catalog();
+    }
+
+    private void stepIndex(InputContext input, Outputs outputs) {
+        List<Indexes.Step> steps = indexes.steps();
+        if (steps.isEmpty()) {
+            return;
+        }
+        // A long fill must not hold up another index's check.
+        Indexes.Step step = steps.get((int) (input.sequence() % steps.size()));
+        rows.begin();
+        try {
+            run(
+                    step.index(),
+                    input.isReplay(),
+                    attempt -> {
+                        step.work().run();
+                        return true;
+                    },
+                    this::undo);
+        } catch (Aborted aborted) {
+            abort(input, step.index(), aborted, outputs);
+            return;
+        } catch (RuntimeException | Error e) {
+            throw e;
+        } catch (Throwable thrown) {
+            throw new IllegalStateException("a step of an index failed: index=" + step.index(), thrown);
+        }
+        rows.commit();
+    }
+
+    private byte[] answer(Handler handler, byte[] request, boolean isReplay, Runnable undo) throws Throwable {
+        return Objects.requireNonNull(run(
+                handler.name(),
+                isReplay,
+                attempt -> respond(handler, call(handler, Canonical.parseRequest(handler.request(), request))),
+                undo));
     }
 
     private byte[] respond(Handler handler, @Nullable Message response) {
@@ -197,28 +262,57 @@ final class Dispatcher {
         return reply;
     }
 
-    private @Nullable Message callForInput(Handler handler, Message request, byte[] bytes, InputContext input)
-            throws Throwable {
-        Budget budget = overruns.ofInput(handler.name(), bytes, input.timestampNanos());
+    private <T> @Nullable T run(String method, boolean isReplay, Attempt.Body<T> body, Runnable undo) throws Throwable {
+        return guard.run(
+                method,
+                isReplay,
+                attempt -> {
+                    rows.attempt = attempt;
+                    try {
+                        return body.run(attempt);
+                    } finally {
+                        rows.attempt = null; // nothing may stop an undo
+                    }
+                },
+                undo);
+    }
+
+    private void abort(InputContext input, String method, Aborted cause, Outputs outputs) {
+        throwIfBroken(cause);
+        undo();
+        rows.commit();
+        lastAbort = new Abort(input.sequence(), method, cause);
         try {
-            return MeteredCall.run(handler.name(), budget, () -> call(handler, request), this::restart);
-        } catch (Overrun overrun) {
-            undo();
-            overruns.onInput(handler.name(), bytes, input.timestampNanos());
-            rows.commit(); // the caller's undo must not remove the record
-            rows.begin();
-            throw overrun;
+            outputs.markAborted(cause);
+        } catch (NoSuchMethodError e) {
+            throw new IllegalStateException(
+                    "this version of dsfm cannot abort a call; upgrade the node: " + cause.getMessage(), cause);
         }
     }
 
-    private @Nullable Message callForQuery(Handler handler, byte[] bytes) throws Throwable {
-        Message request = Canonical.parseRequest(handler.request(), bytes);
+    /** Propagates a storage fault, with the engine's own error if that has ended the call. */
+    private void throwIfBroken(Throwable thrown) {
+        if (rows.isBroken() && thrown.getCause() instanceof IOError error) {
+            throw error;
+        }
+        rows.requireUsable();
+    }
+
+    private Throwable causeOfFailure(InputContext input, String method) {
+        Abort last = lastAbort;
+        if (last != null && last.sequence() == input.sequence() && last.method().equals(method)) {
+            return last.cause();
+        }
+        return new IllegalStateException("the group failed the call, because it exceeded a limit: method=" + method
+                + "; see the log of the node that executed it");
+    }
+
+    private String methodOf(ByteBuffer input) {
         try {
-            return MeteredCall.run(
-                    handler.name(), overruns.ofQuery(handler.name(), bytes), () -> call(handler, request), () -> {});
-        } catch (Overrun overrun) {
-            overruns.onQuery(handler.name(), bytes);
-            throw overrun;
+            Handler handler = definition.handlers().rpc(Envelope.decode(input).name());
+            return handler == null ? "" : handler.name();
+        } catch (Rejection malformed) {
+            return "";
         }
     }
 

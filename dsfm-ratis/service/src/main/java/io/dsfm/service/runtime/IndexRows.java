@@ -1,6 +1,5 @@
 package io.dsfm.service.runtime;
 
-import io.dsfm.service.meter.Meter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * any      --new version, unless the previous one kept the index complete--> CLEARING
  * </pre>
  *
- * <p>Determinism: only rows and bytes bound a step. Pages differ between engines, and metered work between implementations.
+ * <p>Determinism: only rows and bytes bound a step. Pages differ between engines.
  */
 final class IndexRows {
 
@@ -173,7 +172,6 @@ final class IndexRows {
         if (entry == null) {
             return 0;
         }
-        Meter.onWrite(entry.length);
         rows.put(entries, entry, value);
         return 1;
     }

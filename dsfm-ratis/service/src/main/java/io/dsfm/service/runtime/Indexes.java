@@ -18,17 +18,20 @@ import org.jspecify.annotations.Nullable;
 /** The indexes of one service object, and those that other versions have left in its rows. */
 final class Indexes {
 
+    /** The next piece of background work on an index. */
+    record Step(String index, Runnable work) {}
+
     private static final Message ENTRY = DynamicMessage.getDefaultInstance(IndexEntry.newType());
 
     /** Checked during an activation, which finds most changed functions before any handler runs. */
     private static final int SAMPLE_ROWS = 64;
 
+    final Rows rows;
     final Access access;
     final int version;
     final Declarations tables;
 
     private final SortedMap<String, StoredIndex<?, ?, ?>> declared = new TreeMap<>();
-    private final Rows rows;
     private @Nullable Rejection lastIncomplete;
 
     Indexes(Rows rows, Access access, int version) {
@@ -51,6 +54,10 @@ final class Indexes {
         return index;
     }
 
+    boolean isEmpty() {
+        return declared.isEmpty();
+    }
+
     void onActivated(int fromVersion) {
         for (StoredIndex<?, ?, ?> index : declared.values()) {
             index.stored().onActivated(fromVersion, index.source());
@@ -59,17 +66,17 @@ final class Indexes {
     }
 
     /** Returns the next step of each index that needs one. */
-    List<Runnable> steps() {
-        List<Runnable> steps = new ArrayList<>();
+    List<Step> steps() {
+        List<Step> steps = new ArrayList<>();
         for (StoredIndex<?, ?, ?> index : declared.values()) {
             if (!index.stored().isFilled()) {
-                steps.add(() -> index.stored().step(index, IndexRows.STEP_ROWS));
+                steps.add(new Step(index.name(), () -> index.stored().step(index, IndexRows.STEP_ROWS)));
             }
         }
         for (String table : rows.rowCounts().keySet()) {
             String name = table.substring(table.indexOf(':') + 1);
             if (table.startsWith(IndexRows.STATUS_PREFIX) && !tables.byName.containsKey(name)) {
-                steps.add(new IndexRows(rows, name, version)::stepToRemove);
+                steps.add(new Step(name, new IndexRows(rows, name, version)::stepToRemove));
             }
         }
         return steps;

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.dsfm.service.Keys;
 import io.dsfm.service.MigrationContext;
 import io.dsfm.service.Table;
-import io.dsfm.service.meter.Meter;
 import io.dsfm.service.schema.Catalog;
 import io.dsfm.service.schema.Schema;
 import java.io.IOException;
@@ -72,7 +71,6 @@ final class Migrator implements MigrationContext, AutoCloseable {
         for (List<byte[]> batch = next(table, from); !batch.isEmpty(); batch = next(table, from)) {
             for (int i = 0; i < batch.size(); i += 2) {
                 from = batch.get(i);
-                Meter.onWrite(0);
                 var unused = own == null ? rows.put(table, from, null) : own.write(from, null);
             }
         }

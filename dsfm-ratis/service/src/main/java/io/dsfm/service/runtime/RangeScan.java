@@ -3,7 +3,6 @@ package io.dsfm.service.runtime;
 import com.google.protobuf.Message;
 import io.dsfm.service.Row;
 import io.dsfm.service.Scan;
-import io.dsfm.service.meter.Meter;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -51,7 +50,6 @@ record RangeScan<K, V extends Message>(
 
     @Override
     public Iterator<Row<K, V>> iterator() {
-        Meter.onRead(false, from.length); // a seek
         return new Steps();
     }
 

@@ -1,5 +1,6 @@
 package io.dsfm.service.runtime;
 
+import io.dsfm.service.guard.Attempt;
 import io.dsfm.service.store.Store;
 import io.dsfm.service.store.View;
 import java.io.IOError;
@@ -39,6 +40,10 @@ final class Rows implements AutoCloseable {
     private @Nullable Throwable fault;
     private boolean isClosed;
 
+    /** Set while the application's code runs. It may stop a read or a write before that begins. */
+    @Nullable
+    Attempt attempt;
+
     Rows(Supplier<Store> stores) {
         this(stores, stores.get(), Map.of(), 0);
     }
@@ -73,27 +78,31 @@ final class Rows implements AutoCloseable {
     }
 
     byte @Nullable [] get(TableSlot table, byte[] key) {
-        requireUsable();
+        beginOperation();
         try {
             return view.get(table.name(), key);
         } catch (RuntimeException | IOError e) {
             throw broken(e);
+        } finally {
+            endOperation();
         }
     }
 
     /** As {@link View#scan}. */
     List<byte[]> scan(TableSlot table, byte[] from, byte @Nullable [] end, boolean isDescending, int rowsMax) {
-        requireUsable();
+        beginOperation();
         try {
             return view.scan(table.name(), from, end, isDescending, rowsMax);
         } catch (RuntimeException | IOError e) {
             throw broken(e);
+        } finally {
+            endOperation();
         }
     }
 
     /** As {@link Store#put}. A write outside a transaction cannot be undone. */
     byte @Nullable [] put(TableSlot table, byte[] key, byte @Nullable [] value) {
-        requireUsable();
+        beginOperation();
         try {
             byte[] before = ownStore().put(table.name(), key, value);
             if (before != null || value != null) {
@@ -105,7 +114,26 @@ final class Rows implements AutoCloseable {
             return before;
         } catch (RuntimeException | Error e) {
             throw broken(e);
+        } finally {
+            endOperation();
         }
+    }
+
+    /** Lets the call be stopped here, even if its classes are not transformed. */
+    void poll() {
+        if (attempt != null) {
+            attempt.poll();
+        }
+    }
+
+    /** Counts a row of a scan as an operation, although it has been read ahead. */
+    void onRow() {
+        beginOperation();
+        endOperation();
+    }
+
+    boolean isBroken() {
+        return fault != null;
     }
 
     void begin() {
@@ -175,6 +203,19 @@ final class Rows implements AutoCloseable {
     public void close() {
         isClosed = true;
         view.close();
+    }
+
+    private void beginOperation() {
+        requireUsable();
+        if (attempt != null) {
+            attempt.beginOperation();
+        }
+    }
+
+    private void endOperation() {
+        if (attempt != null) {
+            attempt.endOperation();
+        }
     }
 
     private void unwind(long position) {

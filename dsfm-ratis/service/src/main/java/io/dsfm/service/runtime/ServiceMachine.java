@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.dsfm.service.Keys;
 import io.dsfm.service.State;
 import io.dsfm.service.Table;
+import io.dsfm.service.guard.CallGuard;
 import io.dsfm.service.runtime.SnapshotFormat.Summary;
 import io.dsfm.service.schema.Catalog;
 import io.dsfm.service.schema.Changes;
@@ -37,6 +38,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     private final String engine;
     private final Supplier<Store> stores;
     private final OpenViews views = new OpenViews();
+    private final CallGuard guard;
     private Dispatcher dispatcher;
     private byte[] catalog;
     /** The last catalog that was checked, and its successor. Results wait for a takeover, but not for its plan. */
@@ -48,12 +50,13 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
         this.definition = definition;
         this.engine = engine;
         this.stores = stores;
+        this.guard = new CallGuard(definition.service().memoryBytes());
         this.catalog = definition.firstCatalog();
         this.checkedCatalog = catalog;
         this.evolvedCatalog = catalog;
         Rows rows = new Rows(stores);
         try {
-            this.dispatcher = new Dispatcher(definition, rows);
+            this.dispatcher = new Dispatcher(definition, rows, guard);
             dispatcher.indexes.onActivated(definition.service().version());
         } catch (RuntimeException | Error e) {
             rows.close();
@@ -69,6 +72,26 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     @Override
     public void onTimer(InputContext context, long timerId, Outputs outputs) {
         dispatcher.onTimer(context, timerId, outputs);
+    }
+
+    @Override
+    public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+        dispatcher.failInput(context, input, outputs);
+    }
+
+    @Override
+    public void failTimer(InputContext context, long timerId, Outputs outputs) {
+        dispatcher.failTimer(context, timerId, outputs);
+    }
+
+    @Override
+    public boolean watchCall() {
+        return guard.watch();
+    }
+
+    @Override
+    public void abortCall() {
+        guard.abort();
     }
 
     @Override
@@ -292,7 +315,7 @@ public final class ServiceMachine implements StateMachine, Revertible, Freezable
     }
 
     private void switchTo(Rows rows, int fromVersion, byte[] nextCatalog) throws IOException {
-        Dispatcher next = new Dispatcher(definition, rows);
+        Dispatcher next = new Dispatcher(definition, rows, guard);
         catalog = isOwn(fromVersion) ? nextCatalog : next.migrate(fromVersion, nextCatalog);
         Rows replaced = rows();
         dispatcher = next;

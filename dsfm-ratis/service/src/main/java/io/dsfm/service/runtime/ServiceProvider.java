@@ -10,6 +10,7 @@ import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -95,6 +96,11 @@ public final class ServiceProvider implements StateMachineProvider {
     @Override
     public int requiredOutputBytes() {
         return definition.service().outputBytes();
+    }
+
+    @Override
+    public Duration callTimeLimit() {
+        return Definition.timeLimit(definition.service());
     }
 
     @Override

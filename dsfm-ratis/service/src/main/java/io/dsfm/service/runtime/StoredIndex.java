@@ -9,8 +9,7 @@ import io.dsfm.service.Rejection;
 import io.dsfm.service.Row;
 import io.dsfm.service.Scan;
 import io.dsfm.service.Table;
-import io.dsfm.service.meter.Budget;
-import io.dsfm.service.meter.MeteredCall;
+import io.dsfm.service.guard.Attempt;
 import java.util.Arrays;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -66,14 +65,18 @@ record StoredIndex<I, K, V extends Message>(
         return table.slot();
     }
 
-    /** Returns a row's entry, if it has one. The function has its own budget, so it fails for a row always or never. */
+    /** Returns a row's entry, if it has one. */
     byte @Nullable [] entry(byte[] key, byte[] value) {
         V row = table.parse(value);
         I indexKey;
         owner.access.isInIndexFunction = true;
         try {
-            indexKey = MeteredCall.run(name(), Budget.ofIndexKey(value.length), () -> function.apply(row), () -> {});
+            indexKey = function.apply(row);
         } catch (Throwable thrown) {
+            Attempt attempt = owner.rows.attempt;
+            if (attempt != null) {
+                attempt.onUncaught(thrown);
+            }
             Failures.throwIfFatal(thrown);
             throw thrown instanceof Rejection rejection
                     ? rejection
@@ -122,7 +125,7 @@ record StoredIndex<I, K, V extends Message>(
         return new Row<>(key, table.parse(value));
     }
 
-    private String name() {
+    String name() {
         return entries.slot().name();
     }
 }

@@ -10,7 +10,6 @@ import io.dsfm.service.Rejection;
 import io.dsfm.service.Row;
 import io.dsfm.service.Scan;
 import io.dsfm.service.Table;
-import io.dsfm.service.meter.Meter;
 import io.dsfm.service.schema.Schema.TableType;
 import io.dsfm.service.wire.Canonical;
 import java.util.ArrayList;
@@ -78,6 +77,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     @Override
     public void put(K key, V value) {
         access.requireWrite(slot.name());
+        rows.poll();
         if (Objects.requireNonNull(value, "the row is null").getDescriptorForType() != type.row()) {
             throw new IllegalArgumentException("wrong row type: table=" + slot.name() + ", type="
                     + value.getDescriptorForType().getFullName() + ", accepted: "
@@ -87,15 +87,14 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
         requireSize("key", keyBytes, KEY_BYTES_MAX);
         byte[] valueBytes = Canonical.encode(value);
         requireSize("row", valueBytes, ROW_BYTES_MAX);
-        Meter.onWrite(keyBytes.length + valueBytes.length);
         write(keyBytes, valueBytes);
     }
 
     @Override
     public boolean delete(K key) {
         access.requireWrite(slot.name());
+        rows.poll();
         byte[] keyBytes = keys.encode(key);
-        Meter.onWrite(keyBytes.length);
         return keyBytes.length <= KEY_BYTES_MAX && write(keyBytes, null) != null;
     }
 
@@ -126,6 +125,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     @Override
     public long size() {
         access.requireRead(slot.name());
+        rows.poll();
         return slot.rowCount();
     }
 
@@ -158,6 +158,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     /** Checks that the table may be read, and returns the number of the current call. */
     long requireRead() {
         access.requireRead(slot.name());
+        rows.poll();
         return access.call();
     }
 
@@ -167,7 +168,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     }
 
     Row<K, V> row(byte[] key, byte[] value) {
-        Meter.onRead(true, key.length + value.length);
+        rows.onRow();
         return new Row<>(keys.decode(key), parse(value));
     }
 
@@ -179,9 +180,7 @@ final class StoredTable<K, V extends Message> implements Table<K, V> {
     byte @Nullable [] read(K key) {
         access.requireRead(slot.name());
         byte[] keyBytes = keys.encode(key);
-        byte[] value = keyBytes.length > KEY_BYTES_MAX ? null : rows.get(slot, keyBytes);
-        Meter.onRead(false, keyBytes.length + (value == null ? 0 : value.length));
-        return value;
+        return keyBytes.length > KEY_BYTES_MAX ? null : rows.get(slot, keyBytes);
     }
 
     V parse(byte[] value) {

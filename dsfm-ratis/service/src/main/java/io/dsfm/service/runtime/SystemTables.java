@@ -4,11 +4,9 @@ import io.dsfm.service.Code;
 import io.dsfm.service.Keys;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.Table;
-import io.dsfm.service.meter.Meter;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -84,21 +82,14 @@ final class SystemTables {
                             + Table.ROW_BYTES_MAX);
         }
         long id = increment(TIMER_ID_KEY);
-        Meter.onWrite(message.length);
         rows.put(table, Keys.LONG.encode(id), message);
         return id;
-    }
-
-    /** Stores a timer again, under the id that it had. */
-    void restoreTimer(long id, Timer timer) {
-        rows.put(Objects.requireNonNull(timers.get(timer.handler().name())), Keys.LONG.encode(id), timer.message());
     }
 
     /** Deletes a timer, and returns it if it was pending. */
     @Nullable
     Timer removeTimer(long id) {
         byte[] key = Keys.LONG.encode(id);
-        Meter.onWrite(key.length);
         for (Map.Entry<String, TableSlot> type : timers.entrySet()) {
             byte[] message = type.getValue().rowCount() == 0 ? null : rows.put(type.getValue(), key, null);
             if (message != null) {
@@ -114,7 +105,6 @@ final class SystemTables {
     }
 
     private long increment(byte[] key) {
-        Meter.onWrite(Long.BYTES);
         long next = last(key) + 1;
         rows.put(ids, key, Keys.LONG.encode(next));
         return next;

@@ -3,6 +3,7 @@ package io.dsfm.service.testkit;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Message;
+import io.dsfm.service.guard.Aborted;
 import io.dsfm.service.runtime.ServiceMachine;
 import io.dsfm.service.runtime.ServiceProvider;
 import io.dsfm.service.schema.Schema;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Does for one machine what a node does: it numbers the inputs, and keeps the log time and the timers.
  *
- * <p>Failure: a handler's unexpected exception becomes the cause of an {@link AssertionError}. The driver stays usable.
+ * <p>Failure: a handler's unexpected exception, or the reason for an abort, becomes the cause of an
+ * {@link AssertionError}. The driver stays usable.
  */
 final class ServiceDriver implements AutoCloseable {
 
@@ -100,7 +102,9 @@ final class ServiceDriver implements AutoCloseable {
     /** Fires the earliest timer at its deadline, unless that is after {@code endNanos}. Returns whether it did. */
     boolean tryFire(long endNanos) {
         while (machine.hasBackgroundWork()) {
-            machine.onTimer(next(InputContext.NO_CLIENT, ""), ServiceMachine.BACKGROUND_TIMER_ID, new Output());
+            Output step = new Output();
+            machine.onTimer(next(InputContext.NO_CLIENT, ""), ServiceMachine.BACKGROUND_TIMER_ID, step);
+            step.throwIfFailed("an index");
         }
         if (timers.isEmpty() || nextDeadlineNanos() > endNanos) {
             return false;
@@ -109,7 +113,11 @@ final class ServiceDriver implements AutoCloseable {
         Output output = new Output();
         output.cancelTimer(timer.id());
         moveTo(timer.deadlineNanos());
-        machine.onTimer(next(InputContext.NO_CLIENT, ""), timer.id(), output);
+        Input input = next(InputContext.NO_CLIENT, "");
+        machine.onTimer(input, timer.id(), output);
+        if (output.failure instanceof Aborted) {
+            machine.failTimer(input, timer.id(), output); // as a group would
+        }
         output.throwIfFailed("timer " + timer.id());
         return true;
     }
@@ -184,7 +192,16 @@ final class ServiceDriver implements AutoCloseable {
             failure = cause;
         }
 
+        @Override
+        public void markAborted(Throwable cause) {
+            failure = cause;
+        }
+
         void throwIfFailed(String handler) {
+            if (failure instanceof Aborted) {
+                throw new AssertionError(
+                        "the handler of " + handler + " was aborted: " + failure.getMessage(), failure);
+            }
             if (failure != null) {
                 throw new AssertionError("the handler of " + handler + " threw " + failure, failure);
             }

@@ -1,0 +1,109 @@
+package io.dsfm.service.guard;
+
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Reads the JVM's memory figures. "Used" leaves out eden, which is mostly garbage.
+ *
+ * <p>Threading: thread-safe.
+ */
+final class Heap {
+
+    static final long UNKNOWN = -1;
+
+    private static final List<MemoryPoolMXBean> POOLS = findPools();
+
+    /** Of the old generation, which is less than the heap for some collectors. */
+    static final long MAX_BYTES = POOLS.stream()
+            .mapToLong(pool -> pool.getUsage().getMax())
+            .filter(bytes -> bytes > 0)
+            .max()
+            .orElse(Runtime.getRuntime().maxMemory());
+
+    private static final boolean HAS_EXTENSIONS = hasExtensions();
+
+    private Heap() {}
+
+    /** Loads the management classes, which takes longer than a loop needs to fill a small heap. */
+    static void prepare() {}
+
+    static long usedBytes() {
+        long bytes = 0;
+        for (MemoryPoolMXBean pool : POOLS) {
+            bytes += pool.getUsage().getUsed();
+        }
+        return bytes;
+    }
+
+    /** Returns what the thread has ever allocated, or {@link #UNKNOWN}. */
+    static long allocatedBytes(Thread thread) {
+        return HAS_EXTENSIONS ? Extensions.allocatedBytes(thread) : UNKNOWN;
+    }
+
+    /** Returns what the latest collection has left, or {@link #UNKNOWN}. */
+    static long survivingBytes() {
+        return HAS_EXTENSIONS ? Extensions.survivingBytes() : UNKNOWN;
+    }
+
+    private static List<MemoryPoolMXBean> findPools() {
+        try {
+            return ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool ->
+                            pool.getType() == MemoryType.HEAP && !pool.getName().contains("Eden"))
+                    .toList();
+        } catch (LinkageError e) { // a runtime without java.management
+            return List.of();
+        }
+    }
+
+    private static boolean hasExtensions() {
+        try {
+            var unused = Extensions.survivingBytes();
+            return Extensions.allocatedBytes(Thread.currentThread()) >= UNKNOWN;
+        } catch (LinkageError | ClassCastException | UnsupportedOperationException e) {
+            return false;
+        }
+    }
+
+    /** All uses of {@code com.sun.management}, which a runtime may lack. */
+    private static final class Extensions {
+        private static final com.sun.management.ThreadMXBean THREADS =
+                (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        @SuppressWarnings("deprecation") // threadId() needs Java 19
+        static long allocatedBytes(Thread thread) {
+            return THREADS.getThreadAllocatedBytes(thread.getId());
+        }
+
+        static long survivingBytes() {
+            long bytes = UNKNOWN;
+            long latestMillis = -1;
+            for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+                var info = ((com.sun.management.GarbageCollectorMXBean) collector).getLastGcInfo();
+                // The pauses of a concurrent cycle do not tell garbage from live objects.
+                boolean isPause = collector.getName().endsWith("Pauses")
+                        || collector.getName().contains("Concurrent");
+                if (info != null && !isPause && info.getEndTime() >= latestMillis) {
+                    latestMillis = info.getEndTime();
+                    bytes = sum(info.getMemoryUsageAfterGc());
+                }
+            }
+            return bytes;
+        }
+
+        private static long sum(Map<String, MemoryUsage> usages) {
+            long bytes = 0;
+            for (MemoryPoolMXBean pool : POOLS) {
+                MemoryUsage usage = usages.get(pool.getName());
+                bytes += usage == null ? 0 : usage.getUsed();
+            }
+            return bytes;
+        }
+    }
+}

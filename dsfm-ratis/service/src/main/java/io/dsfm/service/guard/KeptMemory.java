@@ -1,0 +1,88 @@
+package io.dsfm.service.guard;
+
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the memory that a thread keeps from now on: what it allocates, or the heap's growth if that is less.
+ *
+ * <p>Threading: the watching thread.
+ */
+final class KeptMemory {
+
+    private static final double FULL = 0.85;
+    /** From here on, a loop may fill a small heap between two calls of the watchdog. */
+    private static final double TIGHT = 0.6;
+    /** A call that keeps less than this part of its limit is not to blame for a full heap. */
+    private static final int SHARE_DIVISOR = 8;
+
+    private static final int SAMPLES_MAX = 20;
+    private static final long SAMPLE_NANOS = 1_000_000;
+
+    private final Thread thread;
+    private final long limitBytes;
+    private final boolean isReplay;
+    private final long firstAllocatedBytes;
+    private long leastUsedBytes;
+
+    KeptMemory(Thread thread, long limitBytes, boolean isReplay) {
+        this.thread = thread;
+        this.limitBytes = limitBytes;
+        this.isReplay = isReplay;
+        this.firstAllocatedBytes = Heap.allocatedBytes(thread);
+        this.leastUsedBytes = Heap.usedBytes();
+    }
+
+    boolean isOf(Thread other) {
+        return thread.equals(other);
+    }
+
+    /** Returns the reason to stop the thread, if any. While the heap is tight and growing, this samples for 20 ms. */
+    Attempt.@Nullable Limit exceededLimit() {
+        for (int sample = 0; sample < SAMPLES_MAX; sample++) {
+            long usedBytes = Heap.usedBytes();
+            leastUsedBytes = Math.min(leastUsedBytes, usedBytes);
+            long keptBytes = keptBytes(usedBytes);
+            if (isTooMuch(usedBytes) && isConfirmed(usedBytes)) {
+                return new Attempt.Limit(
+                        "keeps too much memory",
+                        "keptBytes=" + keptBytes + ", memoryBytes=" + limitBytes + ", heapPercent="
+                                + 100 * usedBytes / Heap.MAX_BYTES
+                                + "; fix the handler, split the work, or raise @Service(memoryBytes) and the heap size");
+            }
+            if (keptBytes <= limitBytes / SHARE_DIVISOR || usedBytes + 2 * keptBytes < TIGHT * Heap.MAX_BYTES) {
+                break;
+            }
+            LockSupport.parkNanos(SAMPLE_NANOS);
+        }
+        return null;
+    }
+
+    /** Large arrays bypass eden, so they look kept until the next collection even if they are garbage. */
+    private boolean isConfirmed(long usedBytes) {
+        long survivingBytes = Heap.survivingBytes();
+        if (survivingBytes != Heap.UNKNOWN && isTooMuch(survivingBytes)) {
+            return true;
+        }
+        if (usedBytes < TIGHT * Heap.MAX_BYTES) {
+            return false; // there is time to wait for that collection
+        }
+        System.gc();
+        return isTooMuch(Heap.usedBytes());
+    }
+
+    private boolean isTooMuch(long usedBytes) {
+        long keptBytes = keptBytes(usedBytes);
+        boolean isFull = usedBytes > FULL * Heap.MAX_BYTES;
+        return isReplay
+                ? keptBytes > limitBytes && isFull
+                : keptBytes > limitBytes || (keptBytes > limitBytes / SHARE_DIVISOR && isFull);
+    }
+
+    private long keptBytes(long usedBytes) {
+        long grownBytes = usedBytes - leastUsedBytes;
+        return firstAllocatedBytes == Heap.UNKNOWN
+                ? grownBytes
+                : Math.min(grownBytes, Heap.allocatedBytes(thread) - firstAllocatedBytes);
+    }
+}
