@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeepThread<T> {
 
-    static final long DEEP_STACK_BYTES = 16L << 20;
+    /** Holds 20,000 levels of recursion through a stream, which take about 1.2 KB each. */
+    static final long DEEP_STACK_BYTES = 32L << 20;
+
     static final long DEEPEST_STACK_BYTES = 256L << 20;
 
     final Thread thread;

@@ -26,6 +26,13 @@ final class Heap {
             .max()
             .orElse(Runtime.getRuntime().maxMemory());
 
+    /** Without the pauses of concurrent cycles, which do not tell garbage from live objects. */
+    private static final List<GarbageCollectorMXBean> COLLECTORS = POOLS.isEmpty()
+            ? List.of()
+            : ManagementFactory.getGarbageCollectorMXBeans().stream()
+                    .filter(collector -> !collector.getName().matches(".*(Pauses|Concurrent GC)"))
+                    .toList();
+
     private static final boolean HAS_EXTENSIONS = hasExtensions();
 
     private Heap() {}
@@ -44,6 +51,15 @@ final class Heap {
     /** Returns what the thread has ever allocated, or {@link #UNKNOWN}. */
     static long allocatedBytes(Thread thread) {
         return HAS_EXTENSIONS ? Extensions.allocatedBytes(thread) : UNKNOWN;
+    }
+
+    /** Changes with each collection that {@link #survivingBytes} reports. */
+    static long collections() {
+        long count = 0;
+        for (GarbageCollectorMXBean collector : COLLECTORS) {
+            count += collector.getCollectionCount();
+        }
+        return count;
     }
 
     /** Returns what the latest collection has left, or {@link #UNKNOWN}. */
@@ -84,12 +100,9 @@ final class Heap {
         static long survivingBytes() {
             long bytes = UNKNOWN;
             long latestMillis = -1;
-            for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            for (GarbageCollectorMXBean collector : COLLECTORS) {
                 var info = ((com.sun.management.GarbageCollectorMXBean) collector).getLastGcInfo();
-                // The pauses of a concurrent cycle do not tell garbage from live objects.
-                boolean isPause = collector.getName().endsWith("Pauses")
-                        || collector.getName().contains("Concurrent");
-                if (info != null && !isPause && info.getEndTime() >= latestMillis) {
+                if (info != null && info.getEndTime() >= latestMillis) {
                     latestMillis = info.getEndTime();
                     bytes = sum(info.getMemoryUsageAfterGc());
                 }

@@ -16,7 +16,8 @@ final class KeptMemory {
     /** A call that keeps less than this part of its limit is not to blame for a full heap. */
     private static final int SHARE_DIVISOR = 8;
 
-    private static final int SAMPLES_MAX = 20;
+    private static final int SAMPLES_MAX = 200;
+    private static final int QUIET_SAMPLES_MAX = 20;
     private static final long SAMPLE_NANOS = 1_000_000;
 
     private final Thread thread;
@@ -24,6 +25,9 @@ final class KeptMemory {
     private final boolean isReplay;
     private final long firstAllocatedBytes;
     private long leastUsedBytes;
+    private long collections;
+    /** Only of a collection that has happened since this object was created. */
+    private long survivingBytes = Heap.UNKNOWN;
 
     KeptMemory(Thread thread, long limitBytes, boolean isReplay) {
         this.thread = thread;
@@ -31,24 +35,26 @@ final class KeptMemory {
         this.isReplay = isReplay;
         this.firstAllocatedBytes = Heap.allocatedBytes(thread);
         this.leastUsedBytes = Heap.usedBytes();
+        this.collections = Heap.collections();
     }
 
     boolean isOf(Thread other) {
         return thread.equals(other);
     }
 
-    /** Returns the reason to stop the thread, if any. While the heap is tight and growing, this samples for 20 ms. */
+    /** Returns the reason to stop the thread, if any. While the heap is tight and growing, this takes up to 0.2 s. */
     Attempt.@Nullable Limit exceededLimit() {
-        for (int sample = 0; sample < SAMPLES_MAX; sample++) {
+        long peakBytes = 0;
+        int quietSamples = 0;
+        for (int sample = 0; sample < SAMPLES_MAX && quietSamples < QUIET_SAMPLES_MAX; sample++) {
+            noteCollection();
             long usedBytes = Heap.usedBytes();
+            quietSamples = usedBytes > peakBytes ? 0 : quietSamples + 1;
+            peakBytes = Math.max(peakBytes, usedBytes);
             leastUsedBytes = Math.min(leastUsedBytes, usedBytes);
             long keptBytes = keptBytes(usedBytes);
             if (isTooMuch(usedBytes) && isConfirmed(usedBytes)) {
-                return new Attempt.Limit(
-                        "keeps too much memory",
-                        "keptBytes=" + keptBytes + ", memoryBytes=" + limitBytes + ", heapPercent="
-                                + 100 * usedBytes / Heap.MAX_BYTES
-                                + "; fix the handler, split the work, or raise @Service(memoryBytes) and the heap size");
+                return describe(keptBytes, usedBytes);
             }
             if (keptBytes <= limitBytes / SHARE_DIVISOR || usedBytes + 2 * keptBytes < TIGHT * Heap.MAX_BYTES) {
                 break;
@@ -58,9 +64,18 @@ final class KeptMemory {
         return null;
     }
 
+    /** Avoids the operator {@code +}, whose first use takes long enough for the call to fill the heap. */
+    private Attempt.Limit describe(long keptBytes, long usedBytes) {
+        StringBuilder advice = new StringBuilder();
+        advice.append("keptBytes=").append(keptBytes);
+        advice.append(", memoryBytes=").append(limitBytes);
+        advice.append(", heapPercent=").append(100 * usedBytes / Heap.MAX_BYTES);
+        advice.append("; fix the handler, split the work, or raise @Service(memoryBytes) and the heap size");
+        return new Attempt.Limit("keeps too much memory", advice.toString());
+    }
+
     /** Large arrays bypass eden, so they look kept until the next collection even if they are garbage. */
     private boolean isConfirmed(long usedBytes) {
-        long survivingBytes = Heap.survivingBytes();
         if (survivingBytes != Heap.UNKNOWN && isTooMuch(survivingBytes)) {
             return true;
         }
@@ -68,7 +83,20 @@ final class KeptMemory {
             return false; // there is time to wait for that collection
         }
         System.gc();
-        return isTooMuch(Heap.usedBytes());
+        noteCollection();
+        return isTooMuch(survivingBytes != Heap.UNKNOWN ? survivingBytes : Heap.usedBytes());
+    }
+
+    /** A collection may remove garbage from before the call, which would otherwise hide the call's growth. */
+    private void noteCollection() {
+        long count = Heap.collections();
+        if (count != collections) {
+            collections = count;
+            survivingBytes = Heap.survivingBytes();
+            if (survivingBytes != Heap.UNKNOWN) {
+                leastUsedBytes = Math.min(leastUsedBytes, survivingBytes);
+            }
+        }
     }
 
     private boolean isTooMuch(long usedBytes) {
