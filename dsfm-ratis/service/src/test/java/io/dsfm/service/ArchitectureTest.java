@@ -34,6 +34,14 @@ final class ArchitectureTest {
             .resideInAnyPackage("java..", "org.jspecify..", API + ".store");
 
     @ArchTest
+    static final ArchRule guardKnowsNoTables = noClasses()
+            .that()
+            .resideInAPackage(API + ".guard")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(API, API + ".runtime", API + ".store");
+
+    @ArchTest
     static final ArchRule formatsKnowNoState = noClasses()
             .that()
             .resideInAnyPackage(API + ".wire", API + ".schema", API + ".text")

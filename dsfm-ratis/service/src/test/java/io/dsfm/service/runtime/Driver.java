@@ -37,6 +37,9 @@ final class Driver implements AutoCloseable {
         @Nullable
         Throwable failure;
 
+        @Nullable
+        Throwable abort;
+
         private @Nullable Reply reply;
 
         Reply reply() {
@@ -75,6 +78,11 @@ final class Driver implements AutoCloseable {
         public void markFailed(Throwable cause) {
             failure = cause;
         }
+
+        @Override
+        public void markAborted(Throwable cause) {
+            abort = cause;
+        }
     }
 
     private record Input(long index, long sequence, long timestampNanos, long clientId, boolean isReplay)
@@ -110,6 +118,18 @@ final class Driver implements AutoCloseable {
     Output fire(long timerId) {
         Output output = new Output();
         machine.onTimer(next(InputContext.NO_CLIENT), timerId, output);
+        return output;
+    }
+
+    Output failInput(String method, Message request) {
+        Output output = new Output();
+        machine.failInput(next(CLIENT_ID), ByteBuffer.wrap(encode(method, request)), output);
+        return output;
+    }
+
+    Output failTimer(long timerId) {
+        Output output = new Output();
+        machine.failTimer(next(InputContext.NO_CLIENT), timerId, output);
         return output;
     }
 

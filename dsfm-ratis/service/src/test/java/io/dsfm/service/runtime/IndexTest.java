@@ -4,7 +4,6 @@ import static io.dsfm.service.runtime.Probe.note;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import example.poison.Bugs;
 import io.dsfm.service.Services;
 import io.dsfm.service.runtime.probe.Note;
 import io.dsfm.service.testkit.ServiceTestKit;
@@ -12,11 +11,9 @@ import io.dsfm.service.testkit.ServiceTester;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.testkit.StateMachineTestKit;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class IndexTest {
 
@@ -117,15 +114,6 @@ class IndexTest {
             edited.restore(before.snapshot());
             edited.machine.onActiveVersion(2);
             assertThat(edited.query("Read", note("all")).message()).contains("incomplete");
-        }
-    }
-
-    @Test
-    void anEndlessFunctionFailsOnlyItsWrite(@TempDir Path directory) throws IOException {
-        try (Driver driver =
-                new Driver(MeteredJar.open(Bugs.EndlessIndex.class, directory).create())) {
-            assertThat(driver.submit("Run", note("")).failure).rootCause().hasMessageContaining("method=padded");
-            assertThat(driver.submit("Run", note("a")).failure).isNull();
         }
     }
 

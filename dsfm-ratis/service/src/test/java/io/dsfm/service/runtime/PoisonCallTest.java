@@ -2,21 +2,31 @@ package io.dsfm.service.runtime;
 
 import static io.dsfm.service.runtime.Probe.note;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.poison.Bugs;
-import example.poison.LibraryBugs;
 import io.dsfm.ratis.jar.JarMachine;
 import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.service.Code;
 import io.dsfm.service.runtime.Driver.Output;
 import io.dsfm.service.runtime.probe.Note;
+import io.dsfm.service.store.HeapStore;
+import io.dsfm.service.testkit.ServiceTester;
 import io.dsfm.service.wire.Reply;
+import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,11 +35,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A call that loops, recurses or allocates without end fails alone, and at the same point wherever it runs. */
+/** A call that runs into a limit is undone and has no output, and no limit changes the output of another call. */
 final class PoisonCallTest {
 
-    /** Takes a third of the budget, and far more than a reduced one. */
-    private static final String HEAVY = "count 1000000";
+    private static final long SMALL_STACK_BYTES = 256 << 10;
 
     @TempDir
     private static Path directory;
@@ -40,7 +49,7 @@ final class PoisonCallTest {
 
     @BeforeAll
     static void load() throws IOException {
-        bugs = MeteredJar.open(Bugs.class, directory);
+        bugs = GuardedJar.open(Bugs.class, directory);
     }
 
     @BeforeEach
@@ -49,280 +58,357 @@ final class PoisonCallTest {
         assertThat(run("count 1").failure).isNull();
     }
 
+    @AfterEach
+    void removeHook() {
+        System.getProperties().remove(Bugs.HOOK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"empty-loop", "reads", "scans", "overwrites", "sleeps", "catches", "swallows", "stream", "hook"})
+    void abortEndsTheCallAndLeavesNoTrace(String bug) {
+        abortAtHook();
+
+        assertAborts(bug, "runs too long");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"reads", "scans", "overwrites", "sleeps", "hook"})
+    void untransformedCodeIsStoppedAtItsTableOperations(String bug) {
+        driver = Driver.of(Bugs.class, "heap");
+        abortAtHook();
+
+        assertAborts(bug, "runs too long");
+    }
+
     @ParameterizedTest
     @CsvSource(textBlock = """
-            empty-loop,            runs too long
-            arithmetic,            runs too long
-            reads,                 runs too long
-            scans,                 runs too long
-            writes,                runs too long
-            overwrites,            runs too long
-            formats,               runs too long
-            sorts,                 runs too long
-            searches,              runs too long
-            sleeps,                runs too long
-            throws,                runs too long
-            catches,               runs too long
-            swallows,              runs too long
-            inserts,               runs too long
-            maximum,               runs too long
-            rebuilds,              runs too long
-            squares,               runs too long
-            recursion,             recurses too deeply
-            recursion-with-writes, runs too long
-            recursion-in-streams,  recurses too deeply
-            recursion-in-finally,  recurses too deeply
-            recursion-in-jdk,      recurses too deeply
-            stream,                allocates too much memory
-            large-arrays,          allocates too much memory
-            huge-array,            allocates too much memory
-            huge-matrix,           allocates too much memory
-            huge-list,             allocates too much memory
-            huge-text,             allocates too much memory
-            boxes,                 allocates too much memory
-            entries,               allocates too much memory
-            links,                 allocates too much memory
-            rows,                  runs too long
-            appends,               allocates too much memory
-            doubles-text,          allocates too much memory
-            doubles-builder,       allocates too much memory
-            doubles-list,          allocates too much memory
-            collects,              allocates too much memory
-            range-sum,             runs too long
-            range-array,           allocates too much memory
-            range-list,            allocates too much memory
-            range-set,             allocates too much memory
-            range-groups,          allocates too much memory
-            range-joined,          allocates too much memory
-            iterate-list,          allocates too much memory
-            random-sorted,         allocates too much memory
-            distinct,              allocates too much memory
-            dates,                 allocates too much memory
-            parallel,              runs too long
-            add-reference,         allocates too much memory
-            append-reference,      allocates too much memory
-            factorial,             runs too long
-            power,                 runs too long
-            exponent,              runs too long
-            rounds,                runs too long
-            repeats,               allocates too much memory
-            replaces,              allocates too much memory
-            joins,                 allocates too much memory
-            cube,                  allocates too much memory
-            pads,                  runs too long
-            appends-range,         allocates too much memory
-            writes-range,          allocates too much memory
-            doubles-bytes,         allocates too much memory
-            adds-builders,         allocates too much memory
-            nests-messages,        allocates too much memory
-            sleeps-in-units,       runs too long
-            same-date,             runs too long
+            nest -1,               recurses too deeply
+            nest-in-finally -1,    recurses too deeply
+            nest-in-monitor -1,    recurses too deeply
+            nest-and-swallow -1,   recurses too deeply
+            write-and-catch -1,    recurses too deeply
+            streams -1,            recurses too deeply
+            future -1,             recurses too deeply
+            reference -1,          recurses too deeply
+            task -1,               recurses too deeply
+            pattern 1000000,       recurses too deeply
+            exits,                 tried to exit the JVM
+            halts,                 tried to exit the JVM
+            unlinked,              NoClassDefFoundError
+            catches-out-of-memory, OutOfMemoryError
             """)
-    void failsAndUndoesOnlyThatCall(String bug, String reason) throws IOException {
-        Output failed = run(bug);
+    void aFaultAbortsTheCallEvenIfItIsCaught(String bug, String reason) {
+        assertAborts(bug, reason);
+    }
 
-        assertThat(failed.failure).hasMessageContainingAll(reason, "method=Run");
-        assertThat(failed.failure.getStackTrace()).isNotEmpty();
-        assertThat(failed.reply().code()).isEqualTo(Code.INTERNAL);
-        assertThat(failed.reply().message()).contains("rolled back: method=Run, sequence=2");
-        assertThat(failed.events).isEmpty();
-        assertThat(text(driver.query("Read", note("sum")))).isEqualTo("0 count 1");
-        assertThat(text(run("count 3").reply())).as("the id was not used up").startsWith("2 ");
+    @Test
+    void anAbortedCallCanBeExecutedAgain() throws IOException {
+        Driver undisturbed = new Driver(bugs.create());
+        undisturbed.submit("Run", note("count 1"));
+        abortAtHook();
+        assertThat(run("hook").abort).isNotNull();
+        removeHook();
+        driver.machine.abortCall(); // there is no call to abort
+
+        driver.sequence--;
+
+        assertThat(text(run("hook").reply()))
+                .isEqualTo(text(undisturbed.submit("Run", note("hook")).reply()));
+        assertThat(driver.digest()).isEqualTo(undisturbed.digest());
+    }
+
+    @Test
+    void theStackShowsTheLoop() {
+        int[] hooks = {0};
+        setHook(() -> {
+            if (++hooks[0] == 2) {
+                driver.machine.abortCall();
+            }
+        });
+
+        assertThat(run("empty-loop").abort.getStackTrace()[0].toString()).contains("Bugs.spin(Bugs.java:");
+    }
+
+    @Test
+    void aClassInitializerIsNeitherStoppedNorInterrupted() throws IOException {
+        abortAtHook();
+        assertAborts("initialize", "runs too long");
+
+        assertThat(result("initialize")).isEqualTo(result("count 10"));
+    }
+
+    @Test
+    void probingForAClassIsNoFault() throws IOException {
+        assertThat(result("probe")).isEqualTo(7);
+        assertThat(result("probe")).isEqualTo(7);
+    }
+
+    @Test
+    void streamsStayOnTheThreadOfTheCall() throws IOException {
+        assertThat(result("threads")).isEqualTo(1);
+        assertThat(result("parallel")).isZero();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"pages", "fields", "wrapped-rows"})
-    void rowsCountAsMemoryOnceTheyAreKept(String bug) {
-        run("fill-large 100");
-
-        assertThat(run(bug).failure).hasMessageContaining("allocates too much memory");
+    @ValueSource(strings = {"nest", "streams", "future", "nest-in-finally", "nest-in-monitor", "nest-and-swallow"})
+    void deepRecursionSucceedsOnASmallStack(String shape) throws Exception {
+        assertThat(onStack(SMALL_STACK_BYTES, () -> result(shape + " 20000"))).isEqualTo(20_000);
     }
 
     @Test
-    void aScanAndAMigrationMayGoThroughMoreDataThanACallCanKeep() throws IOException {
-        for (int i = 0; i < 6; i++) {
-            assertThat(run("fill-large 500").failure).isNull();
-        }
-        Driver third = new Driver(MeteredJar.open(Bugs.Third.class, directory).create());
-
-        assertThat(text(driver.query("Read", note("top")))).startsWith("2991 ");
-        third.restore(1, driver.snapshot());
-
-        assertThat(text(third.query("Read", note("count 0")))).isEqualTo("0 FILL-LARGE 500");
-    }
-
-    @Test
-    void aReplayHasTheSameLimitAlthoughItsLoggerIsSilent() {
-        long largest = largest(bugs, "log");
+    void aReplayGetsAMuchLargerStack() throws IOException {
+        assertThat(run("streams 100000").abort).isNotNull();
         driver.isReplay = true;
 
-        assertThat(largest).isLessThan(100_000);
-        assertThat(run("log " + (largest - 1)).failure).isNull();
-        assertThat(run("log " + (largest + 2)).failure).isNotNull();
+        assertThat(result("streams 100000")).isEqualTo(100_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "write-at-bottom, 6000, 59",
+        "write-and-catch, 6000, 59",
+        "write-at-each-level, 4000, 197",
+        "write-in-streams, 400, 7"
+    })
+    void theSizeOfTheStackChangesNoResult(String shape, int depthMax, int step) throws Exception {
+        for (int depth = 0; depth < depthMax; depth += step) {
+            Note request = note(shape + " " + depth);
+            Callable<String> call = () -> {
+                Driver fresh = new Driver(bugs.create());
+                Output output = fresh.submit("Run", request);
+                return text(output.reply()) + " " + output.events.size() + " " + fresh.digest();
+            };
+            String expected = onStack(64 << 20, call);
+
+            assertThat(onStack(SMALL_STACK_BYTES, call)).as(request.getText()).isEqualTo(expected);
+        }
     }
 
     @Test
-    void aTimerThatExceedsAReducedBudgetFiresAgainWithAFullOne() {
-        run("timer empty-loop 1");
-        run("timer empty-loop 2");
-        run("timer " + HEAVY);
-        assertThat(driver.fire(1).timers).isEmpty();
-        assertThat(driver.fire(2).timers).isEmpty();
-
-        driver.nowNanos += 1;
-        long laterNanos = driver.nowNanos + Overruns.PERIOD.toNanos();
-        assertThat(driver.fire(3).timers).containsExactly("schedule 3 at " + laterNanos);
-        driver.nowNanos = laterNanos;
-
-        assertThat(driver.fire(3).failure).isNull();
-    }
-
-    @Test
-    void meteringChangesNoResultOfALibraryCall() throws IOException {
-        assertThat(text(run("sound").reply())).endsWith(" " + LibraryBugs.sound());
-    }
-
-    @Test
-    void theHighestLimitsLetACallOfAnySizeSucceed() throws IOException {
-        driver = new Driver(MeteredJar.open(Bugs.Unlimited.class, directory).create());
-
-        assertThat(text(run("fill 700000").reply())).endsWith(" 700001");
-    }
-
-    @Test
-    void theStackBeginsInTheLoop() {
-        assertThat(run("empty-loop").failure.getStackTrace()[0].toString()).contains("Bugs.spin(Bugs.java:");
-    }
-
-    @Test
-    void aTimerAndAQueryFailToo() throws IOException {
-        run("timer empty-loop");
-
-        assertThat(driver.fire(1).failure).hasMessageContainingAll("runs too long", "method=probe.Alarm");
+    void theGroupsDecisionFailsAnInputWithTheCauseOfItsAbort() {
+        Throwable cause = run("exits").abort;
         long digest = driver.digest();
-        assertThat(driver.query("Read", note("empty-loop")).code()).isEqualTo(Code.INTERNAL);
-        assertThat(driver.query("Read", note("recursion")).code()).isEqualTo(Code.INTERNAL);
+
+        driver.sequence--;
+        Output here = driver.failInput("Run", note("exits"));
+        Output elsewhere = driver.failInput("Run", note("exits"));
+
+        assertThat(here.failure).isSameAs(cause);
+        assertThat(here.reply().code()).isEqualTo(Code.INTERNAL);
+        assertThat(here.reply().message())
+                .isEqualTo("the handler failed, and the call was rolled back: method=Run, sequence=2;"
+                        + " see the node's log for the exception");
+        assertThat(elsewhere.failure).isNotSameAs(cause).hasMessageContaining("method=Run");
         assertThat(driver.digest()).isEqualTo(digest);
-        assertThat(text(driver.query("Read", note("count 0")))).isEqualTo("0 timer empty-loop");
-        assertThat(driver.query("Read", note(HEAVY)).code())
-                .as("the budget is reduced after two overruns")
-                .isEqualTo(Code.INTERNAL);
     }
 
     @Test
-    void aMigrationThatNeverEndsLeavesTheOldVersionRunning() throws IOException {
-        Driver second = new Driver(MeteredJar.open(Bugs.Second.class, directory).create());
+    void anAbortedTimerStaysPendingUntilTheGroupFailsIt() {
+        run("timer nest -1");
         long digest = driver.digest();
 
-        assertThatThrownBy(() -> JarMachine.transferable(second.machine)
+        assertThat(driver.fire(1).abort).hasMessageContaining("method=probe.Alarm");
+        assertThat(driver.digest()).isEqualTo(digest);
+        assertThat(driver.failTimer(1).failure).hasMessageContaining("method=probe.Alarm");
+        assertThat(driver.fire(1).failure).hasMessageContaining("not pending");
+    }
+
+    @Test
+    void aTimerThatNeedsADeepStackFiresOnce() {
+        run("timer nest 100000");
+
+        assertThat(driver.fire(1).abort).isNull();
+        assertThat(driver.fire(1).failure).hasMessageContaining("not pending");
+    }
+
+    @Test
+    void anAbortedQueryRepliesInternal() {
+        abortAtHook();
+
+        assertThat(driver.query("Read", note("sleeps")).code()).isEqualTo(Code.INTERNAL);
+        assertThat(driver.query("Read", note("nest -1")).code()).isEqualTo(Code.INTERNAL);
+        assertThat(driver.query("Read", note("count 1")).code()).isNull();
+    }
+
+    @Test
+    void anIndexFunctionAbortsItsWrite() throws IOException {
+        driver = new Driver(GuardedJar.open(Bugs.WithIndex.class, directory).create());
+        abortAtHook();
+
+        assertAborts("later empty-loop", "runs too long");
+        assertAborts("later unlinked", "NoClassDefFoundError");
+    }
+
+    @Test
+    void aBackgroundStepIsUndone() throws IOException {
+        run("fill 100");
+        byte[] snapshot = driver.snapshot();
+        driver = new Driver(GuardedJar.open(Bugs.WithIndex.class, directory).create());
+        driver.restore(1, snapshot);
+        long digest = driver.digest();
+        abortAtHook();
+
+        assertThat(driver.fire(StateMachine.BACKGROUND_TIMER_ID).abort).hasMessageContaining("method=acts");
+        assertThat(driver.digest()).isEqualTo(digest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"empty-loop", "overwrites", "exits"})
+    void aStoppedMigrationLeavesTheOldVersionRunning(String bug) throws IOException {
+        run("later " + bug);
+        Driver second = new Driver(GuardedJar.open(Bugs.Second.class, directory).create());
+        long digest = driver.digest();
+
+        assertThatIOException()
+                .isThrownBy(() -> JarMachine.transferable(second.machine)
                         .takeOver(1, JarMachine.transferable(driver.machine).state()))
-                .isInstanceOf(IOException.class)
-                .hasMessageContainingAll("the migration failed", "runs too long");
+                .withMessageContainingAll("the migration exceeded a limit", "method=@Migration");
 
         assertThat(driver.digest()).isEqualTo(digest);
-        assertThat(text(driver.query("Read", note("count 0")))).isEqualTo("0 count 1");
-        assertThat(run("count 1").failure).isNull();
+        assertThat(result("count 1")).isZero();
     }
 
     @Test
-    void deepRecursionSucceedsOnASmallStackAndTakesEffectOnce() throws Exception {
-        Driver shallow = new Driver(bugs.create());
-        shallow.submit("Run", note("count 1"));
-        FutureTask<Output> deep = new FutureTask<>(() -> run("nest 19000"));
+    void aMigrationThatHangsIsLeftBehindAndItsRetryGetsMoreTime() throws Exception {
+        run("later overwrites");
+        byte[] snapshot = driver.snapshot();
+        Driver second = Driver.of(Bugs.Second.class, "heap");
+        Semaphore hang = new Semaphore(0);
+        CompletableFuture<Thread> thread = new CompletableFuture<>();
+        setHook(() -> {
+            thread.complete(Thread.currentThread());
+            hang.acquireUninterruptibly();
+        });
 
-        new Thread(null, deep, "small-stack", 256 << 10).start();
+        assertThatIOException()
+                .isThrownBy(() -> second.restore(1, snapshot))
+                .withMessageContainingAll("the migration exceeded a limit", "1000 ms");
+        hang.release();
+        thread.get().join();
 
-        String idAndRandom = text(shallow.submit("Run", note("count 0")).reply());
-        assertThat(text(deep.get().reply())).isEqualTo(idAndRandom.replaceFirst("0$", "19000"));
-        assertThat(deep.get().events).hasSize(1);
+        setHook(() -> {
+            try {
+                Thread.sleep(Long.MAX_VALUE);
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+        assertThatIOException().isThrownBy(() -> second.restore(1, snapshot)).withMessageContaining("4000 ms");
     }
 
     @Test
-    void aClassIsStillMeteredAfterABuildHasDeletedItsJar() throws IOException {
-        Path jar = MeteredJar.write(Bugs.class, directory);
+    void theOverrunsOfAnOlderLibraryAreIgnored() throws IOException {
+        Definition definition = Definition.of(Bugs.class);
+        var snapshot = new ByteArrayOutputStream();
+        try (Rows rows = new Rows(HeapStore::new)) {
+            rows.put(rows.table("$overruns"), "Run".getBytes(StandardCharsets.UTF_8), new byte[21]);
+            var summary = new SnapshotFormat.Summary(definition.firstCatalog(), rows.rowCounts(), rows.digest());
+            SnapshotFormat.write(summary, rows.current(), snapshot);
+        }
+
+        driver.restore(snapshot.toByteArray());
+
+        assertThat(result("nest 3")).isEqualTo(3);
+    }
+
+    @Test
+    void theTimeLimitIsTheStepsInNanosecondsAndAtLeastASecond() {
+        assertThat(ServiceProvider.of(Bugs.class).get(0).callTimeLimit()).isEqualTo(Duration.ofSeconds(5));
+        assertThat(ServiceProvider.of(Bugs.Second.class).get(0).callTimeLimit()).isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aClassIsStillTransformedAfterABuildHasDeletedItsJar() throws IOException {
+        Path jar = GuardedJar.write(Bugs.class, directory);
         driver = new Driver(VariantJar.open(jar, "bugs", "heap").create());
 
         Files.delete(jar);
 
-        assertThat(run("links").failure).hasMessageContaining("allocates too much memory");
+        assertThat(result("parallel")).isZero();
     }
 
     @Test
-    void aClassInitializerIsNotCounted() {
-        assertThat(run("initialize").failure).isNull();
-        assertThat(run("probe 100000000").failure)
-                .as("counting resumes after one has failed")
-                .isNotNull();
-    }
-
-    /** A change of the costs would alter which calls fail when a log is replayed. */
-    @Test
-    void theCostsAreFixed() {
-        assertThat(largest(bugs, "nest")).isEqualTo(19_997);
-        assertThat(largest(bugs, "fill")).isEqualTo(5_985);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"count", "mixed"})
-    void theFirstCallOfAJvmHasTheSameLimitAsAnyOther(String work) throws IOException {
-        long largest = largest(bugs, work);
-
-        assertThat(largest).isGreaterThan(1_000);
-        assertThat(succeeds(MeteredJar.open(Bugs.class, directory), work, largest))
-                .isTrue();
-        assertThat(succeeds(MeteredJar.open(Bugs.class, directory), work, largest + 1))
-                .isFalse();
-    }
-
-    @Test
-    void aRetryGetsAReducedBudgetAndOtherCallsDoNot() {
-        assertThat(run("empty-loop").failure).hasMessageContaining("up to 50000000 steps");
-        assertThat(run("empty-loop").failure).hasMessageContaining("the limits are reduced");
-        assertThat(run(HEAVY).failure).isNull();
-    }
-
-    @Test
-    void twoOverrunsReduceTheWholeMethodForAWhileEvenAfterARestore() throws IOException {
-        run("empty-loop 1");
-        run("empty-loop 2");
-        byte[] snapshot = driver.snapshot();
-        driver = new Driver(bugs.create());
-        driver.restore(snapshot);
-
-        driver.nowNanos += Overruns.PERIOD.toNanos() - 1;
-        assertThat(run("empty-loop 3").failure).hasMessageContaining("the limits are reduced");
-        assertThat(run(HEAVY).failure).hasMessageContaining("the limits are reduced");
-        assertThat(run("count 100").failure).isNull();
-        driver.nowNanos++;
-        assertThat(run(HEAVY).failure).isNull();
-    }
-
-    @Test
-    void aRollbackForgetsAnOverrun() {
-        long digest = driver.digest();
-        driver.revertible().mark(1);
-        run("empty-loop");
-
-        driver.revertible().revertTo(1);
-
-        assertThat(driver.digest()).isEqualTo(digest);
-        assertThat(run("empty-loop").failure).hasMessageContaining("up to 50000000 steps");
-    }
-
-    private static long largest(StateMachineProvider service, String work) {
-        long largest = 0;
-        for (long step = 1 << 22; step > 0; step /= 2) {
-            largest += succeeds(service, work, largest + step) ? step : 0;
+    void keptMemoryIsStoppedBeforeTheHeapIsFullAndGarbageIsNot() throws Exception {
+        Process child = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx400m",
+                        "-XX:+UseG1GC",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        SmallHeap.class.getName(),
+                        directory.toString(),
+                        "garbage 100",
+                        "garbage 1048576",
+                        "large-arrays",
+                        "links")
+                .redirectErrorStream(true)
+                .start();
+        try {
+            assertThat(new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                    .contains(
+                            "garbage 100: ok",
+                            "garbage 1048576: ok",
+                            "large-arrays: the call keeps too much memory",
+                            "links: the call keeps too much memory");
+        } finally {
+            child.destroyForcibly();
         }
-        return largest;
     }
 
-    private static boolean succeeds(StateMachineProvider service, String work, long size) {
-        return new Driver(service.create()).submit("Run", note(work + " " + size)).failure == null;
+    @Test
+    void theTesterReportsAnAbortAndStaysUsable() {
+        try (ServiceTester tester = ServiceTester.of(Bugs.class)) {
+            assertThatThrownBy(() -> tester.call("Run", note("nest -1")))
+                    .isInstanceOf(AssertionError.class)
+                    .hasMessageContainingAll("was aborted", "recurses too deeply", "method=Run");
+            assertThatThrownBy(() -> {
+                        tester.call("Run", note("timer unlinked"));
+                        tester.advance(Duration.ofSeconds(1));
+                    })
+                    .hasMessageContaining("was aborted")
+                    .hasRootCauseInstanceOf(NoClassDefFoundError.class);
+            assertThat(tester.call("Read", note("nest 3"), Note.class).getText())
+                    .isEqualTo("3");
+        }
+    }
+
+    private void assertAborts(String bug, String reason) {
+        long digest = driver.digest();
+
+        Output output = run(bug);
+
+        assertThat(output.abort).hasMessageContainingAll(reason, "method=Run");
+        assertThat(output.failure).isNull();
+        assertThat(output.sizeBytes).isZero();
+        assertThat(driver.digest()).isEqualTo(digest);
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    /** Aborts from another thread, as a node does, at a known point of the handler. */
+    private void abortAtHook() {
+        setHook(() -> CompletableFuture.runAsync(driver.machine::abortCall).join());
+    }
+
+    private static void setHook(Runnable hook) {
+        System.getProperties().put(Bugs.HOOK, hook);
+    }
+
+    private static <T> T onStack(long stackBytes, Callable<T> call) throws Exception {
+        FutureTask<T> task = new FutureTask<>(call);
+        new Thread(null, task, "caller", stackBytes).start();
+        return task.get();
     }
 
     private Output run(String text) {
         return driver.submit("Run", note(text));
+    }
+
+    private long result(String text) throws IOException {
+        Output output = run(text);
+        assertThat(output.abort).isNull();
+        return Long.parseLong(text(output.reply()).split(" ", -1)[2]);
     }
 
     private static String text(Reply reply) throws IOException {

@@ -131,15 +131,21 @@ class TransactionTest {
 
     @ParameterizedTest
     @MethodSource("fatalErrors")
-    void anErrorThatOtherNodesMayNotGetPropagates(Error error) {
-        assertThatThrownBy(() -> Probe.ask(driver, probe -> {
-                    throw error;
-                }))
-                .isSameAs(error);
-        assertThatThrownBy(() -> attempt(driver, (probe, context) -> {
-                    throw new CompletionException(new IllegalStateException(error));
-                }))
-                .isSameAs(error);
+    void anErrorThatOtherNodesMayNotGetAbortsTheCall(Error error) throws IOException {
+        byte[] before = driver.snapshot();
+
+        Reply answer = Probe.ask(driver, probe -> {
+            throw error;
+        });
+        Output output = attempt(driver, (probe, context) -> {
+            changeEverything(probe, context);
+            throw new CompletionException(new IllegalStateException(error));
+        });
+
+        assertThat(answer.code()).isEqualTo(Code.INTERNAL);
+        assertThat(output.abort).cause().isSameAs(error);
+        assertThat(output.sizeBytes).isZero();
+        assertNoEffect(output, before);
     }
 
     @Test

@@ -20,10 +20,10 @@ import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.tree.ClassNode;
 
-/** Loads a service as a node does, so that its classes are metered. */
-final class MeteredJar {
+/** Loads a service as a node does, so that its classes are transformed. */
+final class GuardedJar {
 
-    private MeteredJar() {}
+    private GuardedJar() {}
 
     static StateMachineProvider open(Class<?> service, Path directory) throws IOException {
         return VariantJar.open(write(service, directory), "bugs", "heap");
