@@ -97,6 +97,7 @@ final class NodeCommand extends DsfmCommand {
             overrides.set("bootstrap", bootstrap);
         }
         NodeConfig config = overrides.read(configFile);
+        MemoryWatchdog.start();
         StoppableStart start = new StoppableStart();
         DsfmNode node = null;
         long timeoutMillis = 0; // no limit

@@ -53,6 +53,7 @@ final class NodeShutdown implements AutoCloseable {
 
     /** Terminates the process, because a node that has lost a thread works only partially. */
     private void onUncaught(Thread thread, Throwable failure) {
+        MemoryWatchdog.haltIfOutOfMemory(failure);
         failure.printStackTrace(err);
         halt(ExitCode.INTERNAL, "internal error: thread=" + thread.getName() + ", " + failure);
     }
