@@ -272,6 +272,16 @@ final class LauncherTest {
     }
 
     @Test
+    void nodesLingerAfterAFatalErrorUnlessTheUserHandlesIt() throws Exception {
+        assertThat(dsfm(Map.of(), "node").out)
+                .contains("<-XX:OnError=sleep 0.5>")
+                .doesNotContain("OnOutOfMemoryError");
+        assertThat(dsfm(Map.of("DSFM_JAVA_OPTS", "-XX:OnError=true -XX:+CrashOnOutOfMemoryError"), "node").out)
+                .contains("<-XX:OnError=true><-XX:+CrashOnOutOfMemoryError>")
+                .doesNotContain("sleep");
+    }
+
+    @Test
     void nodesAskForHugePagesWhereTheKernelHasThemAndTheUserHasNotChosen() throws Exception {
         String flag = "<-XX:+UseTransparentHugePages>";
         tool("cat", "echo 'always [madvise] never'");

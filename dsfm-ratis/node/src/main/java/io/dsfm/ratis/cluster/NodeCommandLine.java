@@ -61,9 +61,17 @@ public final class NodeCommandLine {
     /** The kernel resets a killed process's connections only after freeing its memory, which huge pages speed up. */
     private static final String HUGE_PAGES = "-XX:+UseTransparentHugePages";
 
-    /** On OutOfMemoryError a node crashes immediately, which triggers a failover and shows in its exit status. */
-    private static final List<String> CRASH_ON_OOM =
-            List.of("-XX:+CrashOnOutOfMemoryError", "-XX:-CreateCoredumpOnCrash");
+    /** Not for nodes, which survive an impossible allocation and halt by themselves if their memory is exhausted. */
+    private static final String CRASH_ON_OOM = "-XX:+CrashOnOutOfMemoryError";
+
+    private static final String NO_CORE_DUMP = "-XX:-CreateCoredumpOnCrash";
+
+    private static final String ON_ERROR = "-XX:OnError=";
+
+    /** Keeps a node's other threads running after a fatal JVM error, so that they can tell its peers the cause. */
+    private static final String LINGER_ON_ERROR = ON_ERROR + "sleep 0.5";
+
+    private static final String NODE_COMMAND = "node";
 
     /** The system property that disables the warm-up of nodes. */
     public static final String NO_WARM_UP = "dsfm.no-warm-up";
@@ -75,7 +83,7 @@ public final class NodeCommandLine {
 
     /** Returns the command that runs a node, with {@code --join} if it is joining a running group. */
     static List<String> of(Path config, boolean isJoining, WarmUpMode warmUp, int heapMegabytes, List<String> flags) {
-        List<String> arguments = new ArrayList<>(List.of("node", "--config", config.toString()));
+        List<String> arguments = new ArrayList<>(List.of(NODE_COMMAND, "--config", config.toString()));
         if (isJoining) {
             arguments.add("--join");
         }
@@ -139,7 +147,13 @@ public final class NodeCommandLine {
             command.add(HUGE_PAGES);
         }
         command.add("-Xmx" + heapMegabytes + "m");
-        command.addAll(CRASH_ON_OOM);
+        command.add(NO_CORE_DUMP);
+        boolean isNode = !arguments.isEmpty() && arguments.get(0).equals(NODE_COMMAND);
+        if (!isNode) {
+            command.add(CRASH_ON_OOM);
+        } else if (Stream.concat(command.stream(), flags.stream()).noneMatch(flag -> flag.startsWith(ON_ERROR))) {
+            command.add(LINGER_ON_ERROR);
+        }
         command.addAll(flags); // last, so that they take precedence
         command.addAll(List.of("-cp", classPath, program.getName()));
         command.addAll(arguments);
@@ -161,6 +175,7 @@ public final class NodeCommandLine {
     static List<String> inherited(List<String> flags) {
         return flags.stream()
                 .filter(flag -> NOT_INHERITED.stream().noneMatch(flag::startsWith) && !JvmFlags.isOfThisArchive(flag))
+                .filter(flag -> !flag.equals(LINGER_ON_ERROR))
                 .toList();
     }
 }

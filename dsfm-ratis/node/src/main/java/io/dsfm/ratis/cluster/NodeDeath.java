@@ -13,7 +13,7 @@ public record NodeDeath(String node, int exitStatus, String logTail) {
 
     private static final int SIGNALLED = 128;
 
-    /** SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE and SIGSEGV: the JVM crashed, or ran out of memory. */
+    /** SIGILL, SIGTRAP, SIGABRT, SIGBUS, SIGFPE and SIGSEGV: the JVM crashed. A node without memory exits as on SIGABRT. */
     private static final Set<Integer> CRASH_SIGNALS = Set.of(4, 5, 6, 7, 8, 11);
 
     /** Returns whether an external signal, such as SIGKILL, killed the process. */

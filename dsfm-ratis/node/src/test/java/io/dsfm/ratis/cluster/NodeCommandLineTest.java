@@ -17,6 +17,7 @@ class NodeCommandLineTest {
                 "--add-opens=java.base/java.nio=ALL-UNNAMED",
                 "-Xmx8g",
                 "-Xms1g",
+                "-XX:OnError=sleep 0.5",
                 "-XX:MaxHeapSize=1g",
                 "-agentlib:jdwp=transport=dt_socket,address=5005",
                 "-javaagent:/coverage.jar",
@@ -33,10 +34,28 @@ class NodeCommandLineTest {
         List<String> command =
                 NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, List.of());
 
-        assertThat(command).contains("-Xmx512m", "-XX:+CrashOnOutOfMemoryError", "io.dsfm.ratis.cluster.TetheredNode");
+        assertThat(command)
+                .contains("-Xmx512m", "-XX:OnError=sleep 0.5", "io.dsfm.ratis.cluster.TetheredNode")
+                .doesNotContain("-XX:+CrashOnOutOfMemoryError");
         assertThat(command).endsWith("node", "--config", "/data/n1/node.yaml");
         assertThat(command.get(command.indexOf("-cp") + 1).split(":"))
                 .allMatch(entry -> Path.of(entry).isAbsolute());
+    }
+
+    @Test
+    void leavesTheHandlingOfErrorsToTheUser() {
+        List<String> own = List.of("-XX:OnError=true", "-XX:+CrashOnOutOfMemoryError");
+
+        assertThat(NodeCommandLine.of(Path.of("/data/n1/node.yaml"), false, WarmUpMode.BACKGROUND, 512, own))
+                .containsAll(own)
+                .doesNotContain("-XX:OnError=sleep 0.5");
+    }
+
+    @Test
+    void otherProgramsCrashWhenAnAllocationFails() {
+        assertThat(NodeCommandLine.ofTraining(Path.of("/cache/classes"), 512, List.of("prepare")))
+                .contains("-XX:+CrashOnOutOfMemoryError")
+                .doesNotContain("-XX:OnError=sleep 0.5");
     }
 
     @Test
