@@ -33,7 +33,7 @@ import java.util.Set;
  */
 final class MemoryWatchdog {
 
-    /** The exit status of a JVM that has crashed. */
+    /** The exit status of a JVM that has aborted. */
     static final int EXIT_STATUS = 134;
 
     /**
