@@ -64,7 +64,8 @@ public final class ApplicationClassPath {
     /** Returns the JVM options that give a child process the same application, whatever its working directory. */
     public List<String> jvmOptions() {
         String joined = entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
-        return entries.isEmpty() ? List.of() : List.of("-D" + PROPERTY + "=" + joined);
+        Stream<String> own = entries.isEmpty() ? Stream.empty() : Stream.of("-D" + PROPERTY + "=" + joined);
+        return Stream.concat(own, OlderBudgets.jvmOptions().stream()).toList();
     }
 
     /** Returns the application's class loader, or empty if the class path has no entries. */

@@ -12,6 +12,7 @@ import java.util.Queue;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,8 +42,10 @@ abstract class BuildLoader extends URLClassLoader {
 
     /** Finds the build's transformers. Call it once, before the first class is loaded. */
     final void findTransformers() {
-        transformers = ServiceLoader.load(ClassTransformer.class, this).stream()
-                .map(ServiceLoader.Provider::get)
+        transformers = Stream.concat(
+                        Stream.of(new OlderBudgets()),
+                        ServiceLoader.load(ClassTransformer.class, this).stream()
+                                .map(ServiceLoader.Provider::get))
                 .toList();
     }
 

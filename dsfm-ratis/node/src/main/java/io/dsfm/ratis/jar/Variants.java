@@ -32,6 +32,7 @@ public final class Variants {
 
     /** Like {@link #all()}, for another class path. The application's variants are {@link VariantJar}s. */
     public static List<StateMachineProvider> all(ApplicationClassPath application) {
+        OlderBudgets.requireValid();
         ClassLoader own = application.loader().orElse(null);
         List<StateMachineProvider> all = new ArrayList<>();
         for (StateMachineProvider provider : application.services(StateMachineProvider.class)) {
