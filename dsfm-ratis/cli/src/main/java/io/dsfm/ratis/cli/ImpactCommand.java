@@ -42,7 +42,7 @@ final class ImpactCommand extends PastCommand {
     private Path jar;
 
     private StateMachineProvider fixed;
-    private final Fork fork = new Fork();
+    private final Fork fork = new Fork(this::printError);
 
     /** The fixed build replaces the group's versions up to this one. */
     private int replacedVersion;

@@ -87,7 +87,7 @@ abstract class PastCommand extends DsfmCommand implements MachineCall.Listener {
                 onEnter(MachineCall.Kind.CALL);
                 lines.flush();
             };
-            replay.run(start == null ? until : start, until, onEntry, this::onOutcome);
+            replay.run(start == null ? until : start, until, "--until", onEntry, this::onOutcome);
             replay.warn(until, err());
             if (!isInRange()) {
                 throw new IOException("--from is after the last input, or after --until: " + replay.position());

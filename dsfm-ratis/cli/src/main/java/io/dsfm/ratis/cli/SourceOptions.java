@@ -4,6 +4,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.node.backup.LimitFailures;
 import io.dsfm.ratis.node.backup.format.DamagedBackupException;
 import io.dsfm.ratis.replay.HistoryReplay;
 import io.dsfm.ratis.replay.StoredHistory;
@@ -73,7 +74,7 @@ final class SourceOptions {
         return new CommandException(
                 e instanceof DamagedBackupException ? ExitCode.DAMAGED_DATA : ExitCode.FAILED,
                 "cannot read the " + what + (name == null ? "" : " in " + name) + ": "
-                        + (e instanceof FileSystemException ? e : why),
+                        + (e instanceof FileSystemException ? e : why) + LimitFailures.advice(e),
                 e);
     }
 }

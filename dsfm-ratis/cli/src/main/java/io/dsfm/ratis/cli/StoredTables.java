@@ -68,7 +68,12 @@ final class StoredTables implements AutoCloseable {
     void load(RestorePoint at) throws Exception {
         try (StoredHistory history = new StoredHistory(source.name, at, at);
                 HistoryReplay replay = source.replay(history)) {
-            replay.run(at, at, () -> progress.show(() -> "replayed to " + replay.position()), (input, outcome) -> {});
+            replay.run(
+                    at,
+                    at,
+                    "--at",
+                    () -> progress.show(() -> "replayed to " + replay.position()),
+                    (input, outcome) -> {});
             replay.warn(at, err);
             close();
             replica = replay.replica;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.jar.Variants;
+import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.backup.archive.Archive;
 import io.dsfm.ratis.verify.ArchiveCheck;
 import io.dsfm.ratis.verify.DirectoryCheck;
@@ -57,7 +57,9 @@ final class VerifyCommand extends DsfmCommand {
             if (Archive.isArchive(path)) {
                 ByteProgress progress = new ByteProgress(err(), "read", System::nanoTime);
                 Archive archive = new Archive(Archive.open(path).store(), progress::of);
-                return new ArchiveCheck(archive, isReplayed ? Variants.all() : null).run();
+                return new ArchiveCheck(
+                                archive, isReplayed ? StateMachineCatalog.load().providers() : null)
+                        .run();
             } else if (isReplayed) {
                 throw usageError("--replay: found '" + path
                         + "'; accepted: an archive. For a data directory, use 'dsfm replay'");

@@ -6,6 +6,8 @@ import io.dsfm.ratis.core.Output;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.TimerTable;
 import io.dsfm.ratis.core.TimerTable.Timer;
+import io.dsfm.ratis.jar.OlderBudgets;
+import io.dsfm.ratis.node.backup.LimitFailures;
 import io.dsfm.ratis.node.tables.LiveRows;
 import io.dsfm.ratis.node.upgrade.version.Builds;
 import io.dsfm.ratis.node.upgrade.version.Machines;
@@ -15,7 +17,9 @@ import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +34,7 @@ public final class Fork implements AutoCloseable {
 
     private final TimerTable timers = new TimerTable();
     private final Output output = new Output(HistoryReplay.OUTPUT_BYTES_MAX, timers);
+    private final Consumer<String> warnings;
     private @Nullable StateMachine machine;
     private StateMachineProvider build;
     private Replica actual;
@@ -37,6 +42,11 @@ public final class Fork implements AutoCloseable {
     private int version;
     private long nowNanos;
     private boolean mayHaveWork;
+
+    /** Creates a fork, which warns of each call that the budget of an older jar fails. */
+    public Fork(Consumer<String> warnings) {
+        this.warnings = warnings;
+    }
 
     /** Starts while the replica is about to execute a migration or an input, such as a timer that it has already removed. */
     public void start(Replica replica, Timer next) {
@@ -128,10 +138,17 @@ public final class Fork implements AutoCloseable {
             } else {
                 machine.execute(context, ByteBuffer.wrap(input.bytes()).asReadOnlyBuffer(), output);
             }
-            return output.end();
-        } catch (RuntimeException e) {
+            byte[] encoded = output.end();
+            Optional.ofNullable(output.failure())
+                    .flatMap(OlderBudgets::describe)
+                    .ifPresent(overrun -> warnings.accept("warning: a limit failed the call with sequence "
+                            + actual.sequence() + " in the fixed build: " + overrun));
+            return encoded;
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             throw new ReplayException(
-                    Kind.STATE_MACHINE, "the fixed build threw at sequence " + actual.sequence() + ": " + e, e);
+                    Kind.STATE_MACHINE,
+                    "the fixed build threw at sequence " + actual.sequence() + ": " + e + LimitFailures.advice(e),
+                    e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.dsfm.ratis.replay;
 
 import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
@@ -8,6 +9,7 @@ import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.disk.KeyFile;
+import io.dsfm.ratis.node.backup.LimitFailures;
 import io.dsfm.ratis.node.backup.RestorePoint;
 import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.ratis.replay.ReplayException.Kind;
@@ -35,6 +37,7 @@ public final class HistoryReplay implements AutoCloseable {
     private final StoredHistory history;
     private final ProviderVersions versions;
     private final boolean includesUncommitted;
+    private final LimitFailures limits = new LimitFailures();
     private long omitted;
     private long readNanos;
 
@@ -52,10 +55,15 @@ public final class HistoryReplay implements AutoCloseable {
      * Executes the inputs through {@code until}.
      *
      * @param start the latest acceptable snapshot
+     * @param stopOption the option that sets {@code until}, for messages
      * @param onEntry called before each entry, and at the end
      */
     public void run(
-            RestorePoint start, RestorePoint until, Runnable onEntry, BiConsumer<ReplayedInput, Outcome> outcomes)
+            RestorePoint start,
+            RestorePoint until,
+            String stopOption,
+            Runnable onEntry,
+            BiConsumer<ReplayedInput, Outcome> outcomes)
             throws IOException, DamagedDataException {
         history.read((version, in) -> restore(version, in, start), batch -> {
             readNanos = Math.max(readNanos, batch.timestampNanos());
@@ -68,19 +76,25 @@ public final class HistoryReplay implements AutoCloseable {
             if (omitted == 0) { // entries without changes are executed too, for their checkpoints
                 onEntry.run();
                 Iterator<ReplayedInput> requests = ReplayedInput.requests(batch);
-                Consumer<Outcome> withInput = outcome -> outcomes.accept(ReplayedInput.of(outcome, requests), outcome);
-                if (replica.execute(batch, until.sequence(), withInput) != null) {
+                Consumer<Outcome> withInput = outcome -> {
+                    limits.onOutcome(outcome, replica);
+                    outcomes.accept(ReplayedInput.of(outcome, requests), outcome);
+                };
+                CheckpointMismatch mismatch = replica.execute(batch, until.sequence(), withInput);
+                if (mismatch != null) {
                     throw new ReplayException(
                             Kind.DIFFERENCE,
-                            "this build does not reproduce the group's results: " + position()
-                                    + "; use the jar that the group ran");
+                            "this build does not reproduce the group's results: " + position() + "; "
+                                    + limits.suspect(mismatch.sequence()).orElse("use the jar that the group ran"));
                 }
+                limits.onChecked(batch, replica.sequence() < until.sequence());
             }
             return replica.sequence() < until.sequence();
         });
         if (until.sequence() != Long.MAX_VALUE && replica.sequence() < until.sequence()) {
             throw new IOException("the committed history ends before sequence " + until.sequence() + ": " + position());
         }
+        ReplayException.requireConfirmed(limits, stopOption);
         onEntry.run();
     }
 

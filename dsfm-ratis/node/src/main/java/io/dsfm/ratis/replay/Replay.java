@@ -8,6 +8,7 @@ import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.node.backup.LimitFailures;
 import io.dsfm.ratis.replay.ReplayException.Kind;
 import io.dsfm.ratis.replay.VariantRun.Step;
 import io.dsfm.ratis.replay.stored.StoredData;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one thread; single use.
  *
  * <p>Failure: a difference is a finding, reported in {@link ReplayEnd}. With one variant, an exception from it ends the
- * replay with {@link ReplayException}. With two, an exception counts as a difference.
+ * replay with {@link ReplayException}. With two, an exception counts as a difference. It also ends with that exception if
+ * {@linkplain LimitFailures a limit has failed a call} that the group may have acknowledged.
  */
 public final class Replay {
 
@@ -39,6 +41,7 @@ public final class Replay {
     private final ReplayListener listener;
 
     private final FallbackTally fallbacks = new FallbackTally();
+    private final LimitFailures limits = new LimitFailures();
     private Consumer<Outcome> results;
     private long checkpoints;
     /** The last sequence at which the outputs matched a checkpoint. */
@@ -99,6 +102,11 @@ public final class Replay {
         } finally {
             fallbacks.note(first.variant()).ifPresent(listener::onNote);
         }
+        if (difference == null) {
+            ReplayException.requireConfirmed(limits, "--to");
+        } else {
+            explain(difference);
+        }
         // A range that starts at 1 is valid even if the log is empty.
         if (difference == null && range.from() > Math.max(1, last.sequence())) {
             throw new ReplayException(
@@ -116,22 +124,41 @@ public final class Replay {
         return new ReplayEnd(start, executed, last, settled, checkpoints, Optional.ofNullable(difference));
     }
 
+    /** Names the limits that may have caused a difference. */
+    private void explain(Difference found) {
+        limits.suspect(found.sequence()).ifPresent(listener::onNote);
+        for (VariantRun run : runs) {
+            if (run.failure != null && !LimitFailures.advice(run.failure).isEmpty()) {
+                listener.onNote("variant " + run.variant() + " has no result" + LimitFailures.advice(run.failure));
+            }
+        }
+    }
+
     /** Executes an entry; returns false to stop. */
     private boolean onBatch(InputBatch batch) {
         runs.forEach(run -> run.execute(batch, sequence -> runs.size() > 1 || range.isReported(sequence)));
         difference = runs.size() > 1 ? first.compare(runs.get(1), range.to()) : null;
         reportSteps();
+        for (VariantRun run : runs) {
+            for (Step step : run.steps) {
+                if (step.cause() != null && step.sequence() <= range.to()) {
+                    limits.onFallback(step.sequence(), step.cause());
+                }
+            }
+        }
         if (difference == null) {
             checkReleased(batch);
         }
         if (first.mismatch == null && first.failure == null) {
             fallbacks.onChecked(batch);
         }
+        if (runs.stream().allMatch(run -> run.mismatch == null)) {
+            limits.onChecked(batch, runs.stream().allMatch(run -> run.failure == null));
+        }
         boolean isDone = last.sequence() >= range.to();
         ExecutionException thrown = first.failure;
         if (thrown != null && difference == null && !isDone) {
-            throw new ReplayException(
-                    Kind.STATE_MACHINE, "variant " + first.variant() + ": " + thrown.getMessage(), thrown);
+            throw ReplayException.threw(first.variant(), thrown);
         }
         listener.onProgress(batch.index(), last.sequence());
         return difference == null && !isDone;

@@ -1,5 +1,7 @@
 package io.dsfm.ratis.replay;
 
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.node.backup.LimitFailures;
 import org.jspecify.annotations.Nullable;
 
 /** A replay cannot continue. The message gives the cause and, where possible, a remedy. */
@@ -12,7 +14,7 @@ public final class ReplayException extends RuntimeException {
         NOT_FOUND,
         /** A variant threw an exception or failed to restore a snapshot. */
         STATE_MACHINE,
-        /** The build does not reproduce the released results. */
+        /** The build does not, or may not, reproduce the released results. */
         DIFFERENCE
     }
 
@@ -25,6 +27,21 @@ public final class ReplayException extends RuntimeException {
     ReplayException(Kind kind, String message, @Nullable Throwable cause) {
         super(message, cause);
         this.kind = kind;
+    }
+
+    /** Rejects a replay that may have failed an acknowledged call. */
+    static void requireConfirmed(LimitFailures limits, String stopOption) {
+        limits.refusal(stopOption).ifPresent(refusal -> {
+            throw new ReplayException(Kind.DIFFERENCE, refusal);
+        });
+    }
+
+    /** Reports that the state machine threw. */
+    static ReplayException threw(String variant, ExecutionException thrown) {
+        return new ReplayException(
+                Kind.STATE_MACHINE,
+                "variant " + variant + ": " + thrown.getMessage() + LimitFailures.advice(thrown),
+                thrown);
     }
 
     public Kind kind() {

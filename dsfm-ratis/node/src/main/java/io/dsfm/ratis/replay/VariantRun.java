@@ -10,6 +10,7 @@ import io.dsfm.ratis.core.StateDigests;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.core.Versions;
 import io.dsfm.ratis.disk.KeyFile;
+import io.dsfm.ratis.node.backup.LimitFailures;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
@@ -116,11 +117,11 @@ final class VariantRun implements AutoCloseable {
             throw e; // not the variant's fault
         } catch (VersionException e) {
             throw missing(e);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError | StackOverflowError e) {
             throw new ReplayException(
                     Kind.STATE_MACHINE,
                     "variant " + variant() + " failed to restore an intact snapshot: file=" + snapshot.file() + ", "
-                            + RestoreFailure.describe(e),
+                            + RestoreFailure.describe(e) + LimitFailures.advice(e),
                     e);
         }
     }

@@ -4,8 +4,11 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.disk.KeyFile;
+import io.dsfm.ratis.jar.OlderBudgets;
+import io.dsfm.ratis.node.backup.LimitFailures;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
 import io.dsfm.ratis.node.upgrade.version.ComparedVersions;
 import io.dsfm.ratis.node.upgrade.version.Findings;
@@ -29,6 +32,7 @@ public final class VersionReplay {
 
     private static final int SEARCHES_MAX = 8;
     private static final Duration SEARCH_TIMEOUT = Duration.ofSeconds(5);
+    private static final String OTHER_BASELINE = "use a variant that does as the baseline";
 
     private VersionReplay() {}
 
@@ -45,6 +49,9 @@ public final class VersionReplay {
         ReplayStart start;
         try (VariantRun first = new VariantRun(versions.earlier(), List.of(), outputBytesMax)) {
             start = ReplayStart.find(data, List.of(first), range, note -> messages.accept("note: " + note));
+            if (OlderBudgets.includes(versions.earlier())) {
+                checkBaseline(data, first, start, range.to());
+            }
         }
         try (VersionPair pair = new VersionPair(
                 versions,
@@ -75,20 +82,52 @@ public final class VersionReplay {
         return findings;
     }
 
+    /** Runs the earlier version alone, since the comparison would report its budget failures as the group's results. */
+    private static void checkBaseline(StoredData data, VariantRun run, ReplayStart start, long to)
+            throws IOException, DamagedDataException {
+        LimitFailures limits = new LimitFailures();
+        Replica replica = run.replica;
+        BatchReader reader = batch -> {
+            CheckpointMismatch mismatch = replica.execute(batch, to, outcome -> limits.onOutcome(outcome, replica));
+            if (mismatch != null) {
+                throw differs(
+                        run.variant(),
+                        mismatch,
+                        limits.suspect(mismatch.sequence()).orElse(OTHER_BASELINE));
+            }
+            limits.onChecked(batch, replica.sequence() < to);
+            return replica.sequence() < to;
+        };
+        try {
+            if (start.sequence() < to) {
+                data.log().read(start.index() + 1, start.survey().lastIndex(), reader);
+            }
+        } catch (ExecutionException e) {
+            throw ReplayException.threw(run.variant(), e);
+        } catch (VersionException e) {
+            // The comparison ends at this entry too.
+        }
+        ReplayException.requireConfirmed(limits, "--to");
+    }
+
+    private static ReplayException differs(String name, CheckpointMismatch mismatch, String remedy) {
+        return new ReplayException(
+                Kind.STATE_MACHINE,
+                "variant " + name + " does not reproduce the group's results up to sequence " + mismatch.sequence()
+                        + "; " + remedy);
+    }
+
     /** Returns false if the entry ends the comparison. */
     private static boolean execute(
             VersionPair pair, InputBatch batch, long to, String name, Consumer<String> messages) {
         try {
             CheckpointMismatch mismatch = pair.execute(batch, to);
             if (mismatch != null) {
-                throw new ReplayException(
-                        Kind.STATE_MACHINE,
-                        "variant " + name + " does not reproduce the group's results up to sequence "
-                                + mismatch.sequence() + "; use a variant that does as the baseline");
+                throw differs(name, mismatch, OTHER_BASELINE);
             }
             return true;
         } catch (ExecutionException e) {
-            throw new ReplayException(Kind.STATE_MACHINE, "variant " + name + ": " + e.getMessage(), e);
+            throw ReplayException.threw(name, e);
         } catch (VersionException e) {
             messages.accept("note: the comparison ends at index " + batch.index()
                     + ", where the group switched to version " + e.version());

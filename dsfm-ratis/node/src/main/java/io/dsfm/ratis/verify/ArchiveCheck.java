@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -127,9 +128,9 @@ public final class ArchiveCheck {
     }
 
     private void prove(ArchiveRange range, @Nullable ArchivedSnapshot next) throws IOException, RestoreException {
-        Restore.Restored replayed = replay(range);
-        var recorded = next == null ? replayed : replay(new ArchiveRange(archive, next, List.of(), next.index(), 0));
-        if (replayed.digest() != recorded.digest()) {
+        OptionalLong recorded = next == null ? OptionalLong.empty() : OptionalLong.of(digestOf(next));
+        Restore.Restored replayed = replay(range, recorded);
+        if (recorded.isPresent() && replayed.digest() != recorded.getAsLong()) {
             throw new RestoreException(
                     RestoreException.Kind.DIFFERENCE,
                     "the replay from " + range.snapshot() + " does not reach the state of the snapshot at " + next);
@@ -139,9 +140,14 @@ public final class ArchiveCheck {
                 + (next == null ? ", in agreement with the log's checkpoints" : ", as in the next snapshot"));
     }
 
-    private Restore.Restored replay(ArchiveRange range) throws IOException, RestoreException {
+    private long digestOf(ArchivedSnapshot snapshot) throws IOException, RestoreException {
+        ArchiveRange withoutLog = new ArchiveRange(archive, snapshot, List.of(), snapshot.index(), 0);
+        return replay(withoutLog, OptionalLong.empty()).digest();
+    }
+
+    private Restore.Restored replay(ArchiveRange range, OptionalLong groupDigest) throws IOException, RestoreException {
         try (InputStream backup = range.open()) {
-            return Restore.dryRun(backup, builds);
+            return Restore.dryRun(backup, builds, groupDigest);
         }
     }
 

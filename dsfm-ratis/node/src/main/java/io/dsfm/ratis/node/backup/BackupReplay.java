@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ final class BackupReplay implements AutoCloseable {
     private final RestorePoint until;
     private final Replica replica;
     private final FallbackTally fallbacks = new FallbackTally();
+    private final LimitFailures limits = new LimitFailures();
 
     BackupReplay(BackupReader backup, List<StateMachineProvider> builds, RestorePoint until) {
         this.backup = backup;
@@ -50,7 +52,7 @@ final class BackupReplay implements AutoCloseable {
     }
 
     /**
-     * Replays the backup.
+     * Replays the backup. Call {@link #requireConfirmed} before using the state.
      *
      * @throws DamagedBackupException if it is corrupt before the restore point
      */
@@ -77,8 +79,16 @@ final class BackupReplay implements AutoCloseable {
         if (replica.lastIndex() == 0) {
             throw new RestoreException(Kind.NOT_THERE, "the restore point is before the group's first input");
         }
-        fallbacks.note(provider.variant()).ifPresent(note -> LOG.warn("{}", note));
         return replica;
+    }
+
+    /** Rejects a state that may lack an acknowledged call. {@code stopOption} is as in {@link LimitFailures#refusal}. */
+    void requireConfirmed(String stopOption) throws RestoreException {
+        Optional<String> refusal = limits.refusal(stopOption);
+        if (refusal.isPresent()) {
+            throw new RestoreException(Kind.DIFFERENCE, refusal.get());
+        }
+        fallbacks.note(provider.variant()).ifPresent(note -> LOG.warn("{}", note));
     }
 
     /** Rejects a restore time after the backup was taken, since the backup lacks the inputs in between. */
@@ -99,13 +109,14 @@ final class BackupReplay implements AutoCloseable {
             StoredBackup.readSnapshot(backup, replica::restoreSnapshot);
         } catch (VersionException e) {
             throw missing(e);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | OutOfMemoryError | StackOverflowError e) {
             if (backup.isBroken() && e instanceof IOException unreadable) {
                 throw unreadable;
             }
             throw new RestoreException(
                     Kind.STATE_MACHINE,
-                    "variant " + provider.variant() + " cannot restore the snapshot in the backup: " + e,
+                    "variant " + provider.variant() + " cannot restore the snapshot in the backup: " + e
+                            + LimitFailures.advice(e),
                     e);
         }
         backup.snapshot().transferTo(OutputStream.nullOutputStream()); // verifies the remaining checksums
@@ -121,6 +132,7 @@ final class BackupReplay implements AutoCloseable {
         CheckpointMismatch mismatch;
         try {
             mismatch = replica.execute(batch, until.sequence(), outcome -> {
+                limits.onOutcome(outcome, replica);
                 if (outcome.isFallback()) {
                     fallbacks.add(outcome, replica.fallbackCause());
                 }
@@ -130,18 +142,22 @@ final class BackupReplay implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new RestoreException(
                     Kind.STATE_MACHINE,
-                    "variant " + provider.variant() + ": " + e.getMessage() + "; --until " + (replica.sequence() - 1)
-                            + " restores the state before this input",
+                    "variant " + provider.variant() + ": " + e.getMessage() + LimitFailures.advice(e) + "; --until "
+                            + (replica.sequence() - 1) + " restores the state before this input",
                     e);
         }
         if (mismatch != null) {
+            String next = limits.suspect(mismatch.sequence())
+                    .orElse("'dsfm replay --compare' on a node's data finds the input");
             throw new RestoreException(
                     Kind.DIFFERENCE,
                     "variant " + provider.variant()
                             + " does not reproduce the results that the group released up to sequence "
-                            + mismatch.sequence() + "; 'dsfm replay --compare' on a node's data finds the input");
+                            + mismatch.sequence() + "; " + next);
         }
-        if (replica.sequence() < until.sequence()) { // otherwise the entry was cut short
+        boolean isWhole = replica.sequence() < until.sequence();
+        limits.onChecked(batch, isWhole);
+        if (isWhole) {
             fallbacks.onChecked(batch);
         }
     }

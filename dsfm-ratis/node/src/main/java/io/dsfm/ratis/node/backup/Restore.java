@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -106,6 +107,7 @@ public final class Restore {
             } catch (DamagedBackupException | IllegalArgumentException e) {
                 throw damaged(name, e, replay.sequence());
             }
+            replay.requireConfirmed("--until");
             if (!config.network().deploy()
                     && configured.stream().noneMatch(build -> Builds.executes(build, replica.version()))) {
                 throw BackupReplay.missing(new VersionException(replica.version()));
@@ -122,6 +124,12 @@ public final class Restore {
 
     /** Replays a whole backup on its own jars, or else on the given builds, and writes nothing. */
     public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed)
+            throws IOException, RestoreException {
+        return dryRun(stream, installed, OptionalLong.empty());
+    }
+
+    /** Like {@link #dryRun(InputStream, List)}. Reaching the digest of the group's own state confirms every result. */
+    public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed, OptionalLong groupDigest)
             throws IOException, RestoreException {
         BackupReader backup = new BackupReader(stream);
         Origin origin = backup.header().origin();
@@ -141,7 +149,11 @@ public final class Restore {
                                 + " in DSFM_CLASSPATH");
             }
             try (BackupReplay replay = new BackupReplay(backup, builds, RestorePoint.END)) {
-                return describe(backup, replay.run(), 0);
+                Restored replayed = describe(backup, replay.run(), 0);
+                if (!groupDigest.equals(OptionalLong.of(replayed.digest()))) {
+                    replay.requireConfirmed("");
+                }
+                return replayed;
             }
         } finally {
             FileTree.delete(temporary);

@@ -10,7 +10,7 @@ public final class RestoreException extends Exception {
         NOT_THERE,
         /** The state machine threw, or restored a snapshot to a different state. */
         STATE_MACHINE,
-        /** The state machine does not reproduce the results that the group released. */
+        /** The state machine does not, or may not, reproduce the results that the group released. */
         DIFFERENCE
     }
 
