@@ -116,13 +116,13 @@ final class LoopDrill {
     private void quoteLog(Path log) throws IOException {
         List<String> lines = Files.readString(log)
                 .lines()
-                .dropWhile(line -> !line.contains("Overrun: "))
+                .dropWhile(line -> !line.contains("Aborted: "))
                 .limit(2)
                 .toList();
         if (lines.size() < 2) {
             findings.add("the leader's log does not name the endless loop: file=" + log);
         } else {
-            events.add("the leader's log: " + lines.get(0).replaceAll(".*Overrun: |, accepted.*", "") + ", "
+            events.add("the leader's log: " + lines.get(0).replaceAll(".*Aborted: |;.*", "") + ", "
                     + lines.get(1).strip().replaceFirst("at .*//", "at "));
         }
     }

@@ -172,6 +172,7 @@ final class InputExecutor {
             listener.onOutcome(other);
         } else {
             cursor.nextInput(submit.clientId(), submit.caller());
+            cursor.inputDigest = inputDigest;
             calls.onEnter(MachineCall.Kind.INPUT);
             Throwable aborted = null;
             do {
@@ -347,6 +348,7 @@ final class InputExecutor {
                 continue;
             }
             cursor.nextInput(InputContext.NO_CLIENT, "");
+            cursor.inputDigest = 0;
             calls.onEnter(MachineCall.Kind.TIMER);
             long startNanos = isStep ? stepClock.getAsLong() : 0;
             boolean isFailed = executeTimer(timer);

@@ -260,6 +260,11 @@ public final class Replica implements AutoCloseable {
         return new MachineCall(kind, cursor.term(), cursor.index(), cursor.position() + 1, cursor.sequence());
     }
 
+    /** Returns the digest of the input that is in progress, or 0 for a timer. Another thread may ask, as for {@link #call}. */
+    public long inputDigest() {
+        return cursor.inputDigest;
+    }
+
     private long dueDigest() {
         return cursor.sequence() % settings.digestInterval() == 0 && digests.isDue(cursor.sequence()) ? digest() : 0;
     }

@@ -26,6 +26,9 @@ final class ReplicaCursor implements InputContext {
     private long clientId;
     private String caller = "";
 
+    /** The digest of the current input's payload, or 0 for a timer. Not replicated state. */
+    long inputDigest;
+
     /** Whether any input so far had a caller. Not replicated state. */
     boolean hasSeenCaller;
 

@@ -35,6 +35,8 @@ final class Host {
     /** Means that the snapshot was written by this version. */
     private static final int OWN_VERSION = 0;
 
+    final HostWatch watch = new HostWatch();
+
     private final Supplier<StateMachine> provider;
     private final int ownVersion;
     private final Link link;
@@ -54,6 +56,7 @@ final class Host {
         this.link = link;
         this.output = new Output(outputBytesMax, Output.Timers.IGNORED);
         this.machine = provider.get();
+        watch.watch(machine);
     }
 
     boolean isRevertible() {
@@ -96,6 +99,7 @@ final class Host {
         close();
         try {
             machine = provider.get();
+            watch.watch(machine);
             isOpen = true;
         } catch (RuntimeException | Error e) {
             e.printStackTrace();
@@ -194,12 +198,15 @@ final class Host {
 
     private void query(String caller, Message message) throws IOException {
         byte[] found;
+        watch.onQuery();
         try {
             ByteBuffer body = message.body().slice().asReadOnlyBuffer();
             found = message.type() == MessageType.TABLES ? machine.readTables(body) : machine.query(caller, body);
         } catch (RuntimeException e) {
             fail(e.toString());
             return;
+        } finally {
+            watch.onAnswered();
         }
         if (found.length > ANSWER_BYTES_MAX) {
             fail("answer too long: bytes=" + found.length + ", accepted: up to " + ANSWER_BYTES_MAX);

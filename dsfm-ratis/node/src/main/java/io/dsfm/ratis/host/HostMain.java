@@ -1,5 +1,6 @@
 package io.dsfm.ratis.host;
 
+import java.time.Duration;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.EOFException;
@@ -27,6 +28,7 @@ public final class HostMain {
     private static final int NODE_EXITED = 0;
     private static final int FAILED = 1;
     private static final long WATCH_NANOS = 100_000_000;
+    private static final long CALL_WATCH_NANOS = 20_000_000;
 
     private HostMain() {}
 
@@ -72,6 +74,11 @@ public final class HostMain {
                     message.begin(MessageType.FAILED).putText(e.getMessage() == null ? e.toString() : e.getMessage()));
             throw e;
         }
+        if (!provider.callTimeLimit().isZero()) {
+            Thread calls = new Thread(() -> watchCalls(host.watch, provider.callTimeLimit()), "call-watch");
+            calls.setDaemon(true);
+            calls.start();
+        }
         Map<String, String> welcome = new LinkedHashMap<>();
         welcome.put(Handshake.PROTOCOL, Integer.toString(Handshake.VERSION));
         welcome.put(Handshake.SPECIFICATION, Integer.toString(provider.specificationVersion()));
@@ -90,6 +97,13 @@ public final class HostMain {
             }
         } finally {
             host.close();
+        }
+    }
+
+    private static void watchCalls(HostWatch watch, Duration limit) {
+        while (true) {
+            watch.check(limit);
+            LockSupport.parkNanos(CALL_WATCH_NANOS);
         }
     }
 

@@ -26,7 +26,7 @@ final class LimitWatch {
     private static final int SLOW_DIVISOR = 5;
     private static final int FAR_FACTOR = 3;
 
-    /** The limit of a method that keeps failing. Otherwise, each queued retry would stop the group for a whole limit. */
+    /** The limit of a request that has just failed, and of a method that keeps failing. Otherwise, each queued retry would stop the group for a whole limit. */
     private static final long REDUCED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     /** This many failures within the period reduce a method's limit. */
     private static final int FAILURES_TO_REDUCE = 2;
@@ -35,7 +35,7 @@ final class LimitWatch {
     /** Enough for a vote. If that does not fail a call that has stopped the instance, the instance tries once more. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Failure(String method, long nanos) {}
+    private record Failure(String method, long inputDigest, long nanos) {}
 
     /** What is known about the call that the instance has yet to get past. It outlasts a rebuild. */
     private static final class Watched {
@@ -45,6 +45,7 @@ final class LimitWatch {
         /** Null until it is needed, since it takes a stack trace. */
         private @Nullable String method;
 
+        private long inputDigest;
         private @Nullable Fault lastStop;
         private int stops;
 
@@ -115,6 +116,7 @@ final class LimitWatch {
         }
         Watched running = watch(sample.call(), nowNanos - runningNanos);
         if (running.method == null) {
+            running.inputDigest = sample.marker().replica().inputDigest();
             running.method = Fault.methodOnStack(Fault.stackOf(sample.marker().thread));
         }
         if (runningNanos / FAR_FACTOR >= limitNanos()) {
@@ -166,7 +168,7 @@ final class LimitWatch {
         MachineCall call = watched.call;
         SkipKind skip = gate.skipOf(call);
         if (skip == SkipKind.FAIL && watched.method != null) {
-            failures.add(new Failure(watched.method, nowNanos));
+            failures.add(new Failure(watched.method, watched.inputDigest, nowNanos));
         }
         boolean isPassed = instance.progress().position() >= call.position()
                 || sample != null && sample.call().position() > call.position();
@@ -194,6 +196,8 @@ final class LimitWatch {
         long recent = failures.stream()
                 .filter(failure -> failure.method.equals(call.method))
                 .count();
-        return recent >= FAILURES_TO_REDUCE ? REDUCED_NANOS : limitNanos();
+        boolean isRetry =
+                call.inputDigest != 0 && failures.stream().anyMatch(failure -> failure.inputDigest == call.inputDigest);
+        return isRetry || recent >= FAILURES_TO_REDUCE ? REDUCED_NANOS : limitNanos();
     }
 }

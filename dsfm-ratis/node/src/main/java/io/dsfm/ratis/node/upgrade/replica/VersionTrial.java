@@ -350,7 +350,7 @@ public final class VersionTrial {
     private void catchUp(Replica copy, LogPins.Pin pin) throws IOException {
         long leastLag = Long.MAX_VALUE;
         long gainedNanos = System.nanoTime();
-        while (executeNext(copy, request.feed().committed().index())) {
+        while (executeNext(copy, request.feed().decidedIndex())) {
             onStep();
             pin.moveTo(copy.lastIndex());
             long lag = request.feed().committed().index() - copy.lastIndex();
@@ -387,7 +387,7 @@ public final class VersionTrial {
                 // After the activation entry, wait for the instance to get there.
                 isBusy = !isEnded
                         && copy.version() != request.version()
-                        && executeNext(copy, request.feed().committed().index());
+                        && executeNext(copy, request.feed().decidedIndex());
                 standby = copy;
             } finally {
                 executing.unlock();

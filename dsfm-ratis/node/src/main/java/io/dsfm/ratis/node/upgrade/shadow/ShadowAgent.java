@@ -312,10 +312,10 @@ public final class ShadowAgent {
         while (!isStopped) {
             long index = pair.replica().lastIndex();
             pin.moveTo(index);
-            long committed = feed.committed().index();
+            long decided = feed.decidedIndex();
             InputBatch batch;
             try {
-                batch = index < committed ? feed.read(index, committed) : null;
+                batch = index < decided ? feed.read(index, decided) : null;
             } catch (IOException e) {
                 if (store.latestIndex() > index) {
                     return;
@@ -323,7 +323,7 @@ public final class ShadowAgent {
                 throw e;
             }
             if (batch == null) {
-                caughtUpIndex = committed;
+                caughtUpIndex = decided;
                 if (pair.isComparing()) {
                     pin.close();
                 }

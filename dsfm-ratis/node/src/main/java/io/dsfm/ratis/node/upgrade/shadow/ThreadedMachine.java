@@ -37,15 +37,18 @@ final class ThreadedMachine implements AutoCloseable {
     /** The operations on the whole state have no time limit, because a new machine would only start them over. */
     private static final Set<String> UNLIMITED = Set.of("writeSnapshot", "restoreSnapshot", "digest");
 
-    private static final long CHECK_MILLIS = 50;
+    private static final long CHECK_MILLIS = 20;
+    /** How long a service may take to undo a call that is aborted. */
+    private static final long ABORT_MILLIS = 3_000;
+
     private static final long CLOSE_MILLIS = 1_000;
 
     private final ExecutorService executor;
     private final Duration timeout;
     private volatile boolean isHanging;
     private volatile @Nullable Thread thread;
-    /** Confined to the dedicated thread. */
-    private @Nullable StateMachine machine;
+    /** Confined to the dedicated thread, except to abort a call. */
+    private volatile @Nullable StateMachine machine;
 
     /** Creates an empty wrapper. Call {@link #begin} next. */
     ThreadedMachine(String label, Duration timeout) {
@@ -118,11 +121,24 @@ final class ThreadedMachine implements AutoCloseable {
                 long cpuNanos = ManagementFactory.getThreadMXBean()
                         .getThreadCpuTime(Objects.requireNonNull(thread).getId());
                 detector = detector == null ? new HangDetector(limit.toNanos(), cpuNanos) : detector;
-                if (executor.isShutdown() || detector.isHanging(System.nanoTime() - startNanos, cpuNanos)) {
+                boolean isOverdue = executor.isShutdown() || detector.isHanging(System.nanoTime() - startNanos, cpuNanos);
+                if (isAborting(isOverdue)) {
+                    return result.get(ABORT_MILLIS, TimeUnit.MILLISECONDS);
+                }
+                if (isOverdue) {
                     throw e;
                 }
             }
         }
+    }
+
+    /** A service aborts a call that is overdue or fills the heap, which spares the node a spinning thread or a crash. */
+    private boolean isAborting(boolean isOverdue) {
+        StateMachine running = machine;
+        if (running != null && isOverdue) {
+            running.abortCall();
+        }
+        return running != null && running.watchCall();
     }
 
     /** Whether a call has timed out and may still be running. */
