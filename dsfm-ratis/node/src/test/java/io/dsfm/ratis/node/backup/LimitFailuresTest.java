@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class LimitFailuresTest {
 
-    private static final Throwable LIMIT = new IllegalStateException(new StackOverflowError());
+    private final Throwable overflow = new IllegalStateException(new StackOverflowError());
 
     private final LimitFailures limits = new LimitFailures();
 
@@ -28,8 +28,8 @@ final class LimitFailuresTest {
 
     @Test
     void aCheckpointConfirmsOnlyTheFailuresUpToItsSequence() {
-        limits.onFallback(4, LIMIT);
-        limits.onFallback(7, LIMIT);
+        limits.onFallback(4, overflow);
+        limits.onFallback(7, overflow);
 
         limits.onChecked(entry(new Input.Checkpoint(6, 0)), true);
         assertThat(limits.refusal("--until").orElseThrow()).contains("sequence=7, calls=1", "--until 6", "-Xss");
@@ -41,7 +41,7 @@ final class LimitFailuresTest {
 
     @Test
     void aCheckpointThatMayNotHaveBeenReachedConfirmsNothing() {
-        limits.onFallback(4, LIMIT);
+        limits.onFallback(4, overflow);
 
         limits.onChecked(entry(new Input.FireTimers(1), new Input.Checkpoint(4, 0)), false);
         assertThat(limits.refusal("--until")).isPresent();
@@ -52,8 +52,8 @@ final class LimitFailuresTest {
 
     @Test
     void theOperatorAcceptsFailuresOnlyUpToASequence() {
-        limits.onFallback(4, LIMIT);
-        limits.onFallback(7, LIMIT);
+        limits.onFallback(4, overflow);
+        limits.onFallback(7, overflow);
 
         System.setProperty(LimitFailures.ACCEPT_PROPERTY, "yes");
         assertThat(limits.refusal("").orElseThrow()).contains("found 'yes'");
