@@ -72,7 +72,7 @@ final class OlderBudgetsIT {
         assertThat(fails(DIFFERENCE, "", "restore b -c second.yaml --until 3"))
                 .contains("no checkpoint", RAISED, "--until 2", "-Ddsfm.accept-failures-through=3");
         assertThat(fails(DIFFERENCE, "", "replay -c first.yaml --to 3")).contains(RAISED, "--to 2");
-        assertThat(fails(DIFFERENCE, "", "history accounts 1 -c first.yaml --until 3"))
+        assertThat(fails(DIFFERENCE, "", "history accounts 1 -c first.yaml --from 3 --until 3"))
                 .contains(RAISED, "--until 2");
         assertThat(fails(70, RAISED + " -Xmx80m", "restore b -c second.yaml")).contains("sequence=5", "more heap");
         assertThat(fails(2, "-Ddsfm.index-budget=1e8", "node -c first.yaml")).contains("found '1e8'");
