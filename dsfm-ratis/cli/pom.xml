@@ -264,7 +264,7 @@
                             <sourcepath>
                                 ../../dsfm-statemachine-api/src/main/java;../client/src/main/java;../service/src/main/java;../export/src/main/java
                             </sourcepath>
-                            <excludePackageNames>io.dsfm.service.meter:io.dsfm.service.runtime:io.dsfm.service.schema:io.dsfm.service.store:io.dsfm.service.text:io.dsfm.service.wire</excludePackageNames>
+                            <excludePackageNames>io.dsfm.service.guard:io.dsfm.service.runtime:io.dsfm.service.schema:io.dsfm.service.store:io.dsfm.service.text:io.dsfm.service.wire</excludePackageNames>
                             <use>false</use>
                             <!-- What those sources need, beyond this module's class path. -->
                             <additionalDependencies>

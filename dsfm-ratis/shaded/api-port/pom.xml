@@ -106,7 +106,7 @@
                                 <exclude>META-INF/proguard/**</exclude>
                                 <!-- The port calls no handlers. -->
                                 <exclude>META-INF/dsfm/THIRD-PARTY.txt</exclude>
-                                <exclude>io/dsfm/service/meter/asm/**</exclude>
+                                <exclude>io/dsfm/service/guard/asm/**</exclude>
                             </excludes>
                         </filter>
                     </filters>

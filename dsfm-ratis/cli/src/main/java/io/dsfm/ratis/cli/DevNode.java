@@ -48,7 +48,7 @@ final class DevNode {
         current = Files.exists(CURRENT) ? load(CURRENT.toRealPath()) : null;
     }
 
-    /** Loads the first variant as a node loads {@code DSFM_CLASSPATH}, so that its calls are metered. */
+    /** Loads the first variant as a node loads {@code DSFM_CLASSPATH}, so that a call that loops can be aborted. */
     private static Build load(Path directory) throws IOException {
         var classPath = new ApplicationClassPath(directory + "/classes:" + directory + "/lib/*");
         var loader = (URLClassLoader) classPath.loader().orElseThrow();

@@ -1,6 +1,5 @@
 package io.dsfm.ratis.host;
 
-import java.time.Duration;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.EOFException;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;

@@ -15,6 +15,7 @@ import io.dsfm.ratis.node.results.store.OutcomeCodec;
 import io.dsfm.ratis.node.results.store.ResultStore;
 import io.dsfm.ratis.node.results.store.StoreLimits;
 import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.node.upgrade.version.CallTimer;
 import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.ratis.node.upgrade.version.StateTransfer;
 import io.dsfm.statemachine.StateMachine;
@@ -44,9 +45,14 @@ public record CarryOver(Path from, StateMachineProvider old, NodeConfig to, Stat
         results.open(from.resolve("stream")); // it may lag behind the log
         try (StoredHistory history = new StoredHistory(from.toString(), RestorePoint.END, RestorePoint.END);
                 Replica replica = new ProviderVersions(List.of(old))
-                        .replica(old.specificationVersion(), 16 << 20, new KeyFile())) {
+                        .replica(old.specificationVersion(), 16 << 20, new KeyFile());
+                CallTimer timer = new CallTimer()) {
+            timer.start(replica::sequence);
             try {
                 history.read(replica::restoreSnapshot, batch -> {
+                    if (replica.sequence() >= results.last()) { // the node may have stopped in a call that never ends
+                        timer.watch(old, replica.machine());
+                    }
                     replica.execute(batch, throughSequence, outcome -> {
                         if (outcome.isNewResult()) {
                             results.append(OutcomeCodec.encode(outcome));

@@ -10,6 +10,7 @@ import io.dsfm.ratis.jar.OlderBudgets;
 import io.dsfm.ratis.node.backup.LimitFailures;
 import io.dsfm.ratis.node.tables.LiveRows;
 import io.dsfm.ratis.node.upgrade.version.Builds;
+import io.dsfm.ratis.node.upgrade.version.CallTimer;
 import io.dsfm.ratis.node.upgrade.version.Machines;
 import io.dsfm.ratis.node.upgrade.version.StateTransfer;
 import io.dsfm.ratis.replay.ReplayException.Kind;
@@ -35,6 +36,7 @@ public final class Fork implements AutoCloseable {
     private final TimerTable timers = new TimerTable();
     private final Output output = new Output(HistoryReplay.OUTPUT_BYTES_MAX, timers);
     private final Consumer<String> warnings;
+    private final CallTimer timer = new CallTimer();
     private @Nullable StateMachine machine;
     private StateMachineProvider build;
     private Replica actual;
@@ -42,8 +44,9 @@ public final class Fork implements AutoCloseable {
     private int version;
     private long nowNanos;
     private boolean mayHaveWork;
+    private long calls;
 
-    /** Creates a fork, which warns of each call that the budget of an older jar fails. */
+    /** Creates a fork, which warns of each call that a limit fails. */
     public Fork(Consumer<String> warnings) {
         this.warnings = warnings;
     }
@@ -52,6 +55,7 @@ public final class Fork implements AutoCloseable {
     public void start(Replica replica, Timer next) {
         actual = replica;
         version = actual.version();
+        timer.start(() -> calls);
         long[] pending = actual.timers(Long.MIN_VALUE, Long.MIN_VALUE, Integer.MAX_VALUE);
         for (int i = 0; i < pending.length; i += 2) {
             timers.schedule(pending[i + 1], pending[i]);
@@ -67,7 +71,7 @@ public final class Fork implements AutoCloseable {
             return false;
         }
         StateMachine before = machine;
-        machine = Builds.at(nextVersion, next, next.create());
+        machine = timer.watch(next, Builds.at(nextVersion, next, next.create()));
         try {
             Builds.requireContinues(next, version, nextVersion);
             StateTransfer.run(before == null ? actual.machine() : before, version, next, machine, nextVersion);
@@ -130,6 +134,7 @@ public final class Fork implements AutoCloseable {
         nowNanos = timestampNanos;
         var context = new CopiedContext(
                 actual.lastIndex(), actual.sequence(), nowNanos, input.clientId(), input.caller(), true, version);
+        calls++;
         output.begin(!input.isTimer());
         try {
             if (input.isTimer()) {
@@ -137,6 +142,9 @@ public final class Fork implements AutoCloseable {
                 machine.onTimer(context, input.number(), output);
             } else {
                 machine.execute(context, ByteBuffer.wrap(input.bytes()).asReadOnlyBuffer(), output);
+            }
+            if (output.aborted() != null && input.number() != StateMachine.BACKGROUND_TIMER_ID) {
+                fail(context, input, output.aborted());
             }
             byte[] encoded = output.end();
             Optional.ofNullable(output.failure())
@@ -152,6 +160,18 @@ public final class Fork implements AutoCloseable {
         }
     }
 
+    /** Does what a group would do with a call that exceeds a limit. */
+    private void fail(CopiedContext context, ReplayedInput input, Throwable aborted) {
+        warnings.accept("warning: a limit failed the call with sequence " + actual.sequence() + " in the fixed build: "
+                + aborted.getMessage());
+        output.begin(!input.isTimer());
+        if (input.isTimer()) {
+            machine.failTimer(context, input.number(), output);
+        } else {
+            machine.failInput(context, ByteBuffer.wrap(input.bytes()).asReadOnlyBuffer(), output);
+        }
+    }
+
     /** Returns null before the first {@link #use}. */
     public StateMachineProvider build() {
         return build;
@@ -163,6 +183,7 @@ public final class Fork implements AutoCloseable {
 
     @Override
     public void close() {
+        timer.close();
         Machines.close(machine);
     }
 }

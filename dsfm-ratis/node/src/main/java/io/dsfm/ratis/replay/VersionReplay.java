@@ -10,6 +10,7 @@ import io.dsfm.ratis.disk.KeyFile;
 import io.dsfm.ratis.jar.OlderBudgets;
 import io.dsfm.ratis.node.backup.LimitFailures;
 import io.dsfm.ratis.node.snapshot.SnapshotFile;
+import io.dsfm.ratis.node.upgrade.version.CallTimer;
 import io.dsfm.ratis.node.upgrade.version.ComparedVersions;
 import io.dsfm.ratis.node.upgrade.version.Findings;
 import io.dsfm.ratis.node.upgrade.version.MinimalCounterexample;
@@ -53,15 +54,17 @@ public final class VersionReplay {
                 checkBaseline(data, first, start, range.to());
             }
         }
-        try (VersionPair pair = new VersionPair(
-                versions,
-                versions.earlier().create(),
-                versions.later()::create,
-                outputBytesMax,
-                new KeyFile(),
-                findings,
-                newKinds::put,
-                System::nanoTime)) {
+        try (CallTimer timer = new CallTimer();
+                VersionPair pair = new VersionPair(
+                        versions,
+                        versions.earlier().create(),
+                        () -> timer.watch(versions.later(), versions.later().create()),
+                        outputBytesMax,
+                        new KeyFile(),
+                        findings,
+                        newKinds::put,
+                        System::nanoTime)) {
+            timer.start(pair.replica()::sequence);
             if (start.snapshot() != null) {
                 var identity = SnapshotFile.Identity.of(data.identity());
                 SnapshotFile.read(start.snapshot().file(), identity, pair.replica()::restoreSnapshot);

@@ -3,6 +3,7 @@ package io.dsfm.ratis.node.instance;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.Outcome;
 import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.jar.OlderBudgets;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.util.Arrays;
 import java.util.Map;
@@ -57,6 +58,13 @@ final class FallbackLog {
                     number,
                     cause);
         }
+    }
+
+    /** A replayed failure is not news, unless the budget of an older jar may have failed an acknowledged call. */
+    void onReplayed(long sequence, Throwable cause) {
+        OlderBudgets.describe(cause)
+                .filter(overrun -> limiter.isDue("replayed", System.nanoTime()))
+                .ifPresent(overrun -> LOG.warn("a limit failed a replayed call: sequence={}, {}", sequence, overrun));
     }
 
     /** Identifies a bug by its top stack frames. A host process sends those as part of the message. */

@@ -53,6 +53,9 @@ final class OutcomeWriter {
     }
 
     private void onFallback(Outcome fallback, Replica replica, boolean isReplay) {
+        if (isReplay) {
+            fallbackLog.onReplayed(replica.sequence(), replica.fallbackCause());
+        }
         if (quarantine.isRebuilding()) {
             append(new OutcomeQueue.Replayed(fallback));
             return;

@@ -6,6 +6,7 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Output;
 import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.upgrade.version.CallTimer;
 import io.dsfm.ratis.node.upgrade.version.Handover;
 import io.dsfm.ratis.node.upgrade.version.Machines;
 import io.dsfm.ratis.node.upgrade.version.TrialFile;
@@ -52,11 +53,13 @@ final class BuildWarmUp {
     void run(BuildStore running, int from, BuildStore next, int to) {
         StateMachine source = null;
         StateMachine target = null;
-        try {
+        try (CallTimer timer = new CallTimer()) {
             source = running.machine(from);
             target = next.machine(to);
             Handover.run(source, from, next.provider(), target, to);
             Variants.preload(next.provider(), running.provider());
+            timer.watch(next.provider(), target);
+            timer.start(() -> sequence);
             execute(target, to, latestEntries());
         } catch (IOException | RuntimeException | Error e) {
             LOG.debug("the warm-up of version {} ended early", to, e);
@@ -68,12 +71,12 @@ final class BuildWarmUp {
 
     private List<InputBatch> latestEntries() {
         List<InputBatch> entries = new ArrayList<>();
-        long last = feed.committed().index();
+        long last = feed.decidedIndex();
         long bytes = 0;
         try {
             for (long index = last; index > Math.max(0, last - ENTRIES_MAX) && bytes < BYTES_MAX; index--) {
                 InputBatch batch = feed.read(index - 1, index);
-                if (batch != null && batch.inputs().stream().anyMatch(Input.Submit.class::isInstance)) {
+                if (batch != null && isUseful(batch)) {
                     entries.add(0, batch);
                     bytes += batch.bytes().length;
                 }
@@ -82,6 +85,12 @@ final class BuildWarmUp {
             // The older entries have been purged.
         }
         return entries;
+    }
+
+    /** An entry with a skip has a call that may never end. */
+    private static boolean isUseful(InputBatch batch) {
+        return batch.inputs().stream().anyMatch(Input.Submit.class::isInstance)
+                && batch.inputs().stream().noneMatch(Input.Skip.class::isInstance);
     }
 
     private void execute(StateMachine machine, int version, List<InputBatch> entries) throws IOException {

@@ -121,7 +121,8 @@ final class ThreadedMachine implements AutoCloseable {
                 long cpuNanos = ManagementFactory.getThreadMXBean()
                         .getThreadCpuTime(Objects.requireNonNull(thread).getId());
                 detector = detector == null ? new HangDetector(limit.toNanos(), cpuNanos) : detector;
-                boolean isOverdue = executor.isShutdown() || detector.isHanging(System.nanoTime() - startNanos, cpuNanos);
+                boolean isOverdue =
+                        executor.isShutdown() || detector.isHanging(System.nanoTime() - startNanos, cpuNanos);
                 if (isAborting(isOverdue)) {
                     return result.get(ABORT_MILLIS, TimeUnit.MILLISECONDS);
                 }
