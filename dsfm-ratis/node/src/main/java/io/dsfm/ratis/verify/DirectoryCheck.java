@@ -9,6 +9,7 @@ import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.directory.RestoredDirectory;
 import io.dsfm.ratis.node.join.JoinStateFile;
 import io.dsfm.ratis.node.log.SkipFile;
+import io.dsfm.ratis.node.log.SlowCallStore;
 import io.dsfm.ratis.node.recovery.CleanShutdownFile;
 import io.dsfm.ratis.node.results.store.NewestResult;
 import io.dsfm.ratis.node.results.store.StoredResults;
@@ -147,6 +148,7 @@ public final class DirectoryCheck {
         checkResults();
         try {
             SkipFile.read(group.path());
+            SlowCallStore.open(group.path());
         } catch (DamagedDataException e) {
             damage.add(new Finding(e.file() + " (" + e.found() + ")", e.remedy()));
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dsfm.ratis.core.Skips.Skip;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a skip does to an entry. */
 final class SkipsTest {
@@ -72,6 +74,18 @@ final class SkipsTest {
         assertThat(skips.all()).containsExactly(skipped);
         assertThat(skips).hasToString("skip term=1 index=2 position=3 sequence=2\n");
         assertThat(Skips.parse(skips.toString()).all()).isEqualTo(skips.all());
+    }
+
+    /** Backups store the kind of input, and the file of skips stores the word. */
+    @ParameterizedTest
+    @CsvSource({"SKIP_WITH_KEY, 0F, skip-with-key", "FAIL, 10, fail"})
+    void theLaterKindsHaveTheirOwnCodeAndWord(SkipKind kind, String code, String word) {
+        Skips skips = Skips.parse(word + " term=1 index=2 position=3 sequence=2\n");
+
+        InputBatch entry = skips.apply(Batches.of(2, 7, new Input.FireTimers(1)));
+
+        assertThat(entry.bytes()).asHexString().contains(code + "0000000000000003");
+        assertThat(entry.inputs().get(0)).isEqualTo(new Input.Skip(3, kind));
     }
 
     /** Backups store these bytes. */
