@@ -87,8 +87,16 @@ public record LimitVote(String self, List<String> voters, List<String> members, 
         if (hasAny(voters, report -> report.vote == Vote.FAIL)) {
             return Vote.FAIL;
         }
-        if (hasAny(voters, report -> report.vote == Vote.KEEP || report.standing == Standing.FINISHED)) {
+        // Another voter may be voting to fail on this node's previous report. So a node that has finished waits for the
+        // others to vote, and follows them. Otherwise, two voters could split the vote while the third is down.
+        List<String> witnesses = voters.size() == 1
+                ? voters
+                : voters.stream().filter(voter -> !voter.equals(self)).toList();
+        if (hasAny(witnesses, report -> report.vote == Vote.KEEP || report.standing == Standing.FINISHED)) {
             return Vote.KEEP;
+        }
+        if (hasAny(List.of(self), report -> report.standing == Standing.FINISHED)) {
+            return Vote.NONE;
         }
         boolean mayYetFinish = !hasWaited && hasAny(voters, report -> report.standing == Standing.RUNNING);
         boolean isSure = isStuckOnQuorum(Set.of(Standing.OVER, Standing.FAR_OVER)) && isUnfinishedEverywhere();
