@@ -120,7 +120,7 @@ record ClientLinks(String client, LocalTransport nodes, MemoryLinks links) imple
                 pending.readBytes(body).discardReadBytes();
                 ByteBuf frame = Unpooled.buffer().writeInt(body.length).writeBytes(body);
                 links.send(new Message(
-                        connection, from, part, null, body, () -> later(context, () -> next.accept(frame))));
+                        connection, from, part, null, body, null, () -> later(context, () -> next.accept(frame))));
             }
         }
 

@@ -42,6 +42,7 @@ public final class MemoryLinks {
      *
      * @param type null for a frame of the client protocol
      * @param body for a peer's reply, the body of its request
+     * @param answer the body of a peer's reply; null if the request failed, and for any other message
      */
     public record Message(
             Connection connection,
@@ -49,6 +50,7 @@ public final class MemoryLinks {
             Part part,
             @Nullable PeerMessage type,
             byte[] body,
+            byte @Nullable [] answer,
             Runnable delivery) {
 
         public String to() {

@@ -176,8 +176,8 @@ public final class MemoryNetwork implements PeerNetwork {
         Runnable serve = () -> there.receiver()
                 .onAsk(self, type, body)
                 .whenComplete((reply, failure) ->
-                        send(link, node, Part.REPLY, type, body, this, () -> complete(answer, reply, failure)));
-        send(link, self, Part.REQUEST, type, body, there, serve);
+                        send(link, node, Part.REPLY, type, body, reply, this, () -> complete(answer, reply, failure)));
+        send(link, self, Part.REQUEST, type, body, null, there, serve);
         if (!link.equals(links.get(node))) {
             failUnanswered(link, node); // it was lost, possibly before this request was registered
         }
@@ -207,14 +207,23 @@ public final class MemoryNetwork implements PeerNetwork {
                     Part.ONE_WAY,
                     type,
                     body,
+                    null,
                     there,
                     () -> there.receiver().onTell(self, type, body));
         }
     }
 
     private void send(
-            Link link, String from, Part part, PeerMessage type, byte[] body, MemoryNetwork to, Runnable arrival) {
-        hub.links.send(new Message(link.connection(), from, part, type, body, () -> to.arrivals.execute(arrival)));
+            Link link,
+            String from,
+            Part part,
+            PeerMessage type,
+            byte[] body,
+            byte @Nullable [] answer,
+            MemoryNetwork to,
+            Runnable arrival) {
+        hub.links.send(
+                new Message(link.connection(), from, part, type, body, answer, () -> to.arrivals.execute(arrival)));
     }
 
     private PeerReceiver receiver() {
