@@ -34,12 +34,12 @@ record Case(
                         .toString()
                         .hashCode());
         int choice = random.nextInt(1 << 16) % 4;
-        // A sole voter is a majority, whose crash may lose results at `covered`.
+        // The crash of a majority may lose results at `covered`, and a sole voter is a majority.
         boolean hasSoleVoter = protocol.fewestVoters(voters) == 1;
         if (what == Fault.KILL_SENDER_UNFLUSHED) { // only `covered` delays the flush
             return new Case(protocol, voters, Release.COVERED, !hasSoleVoter && choice % 2 == 0, at, what);
         }
-        Release level = hasSoleVoter || choice < 2 ? Release.COMMITTED : Release.COVERED;
+        Release level = hasSoleVoter || what.killsAll() || choice < 2 ? Release.COMMITTED : Release.COVERED;
         return new Case(protocol, voters, level, choice % 2 == 0, at, what);
     }
 

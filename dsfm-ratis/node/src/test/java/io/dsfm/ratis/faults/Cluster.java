@@ -7,6 +7,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfig.Member;
 import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.node.Surroundings;
 import io.dsfm.ratis.peer.MemoryLinks;
 import io.dsfm.ratis.peer.MemoryNetwork;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +46,10 @@ final class Cluster implements AutoCloseable {
     /** A node keeps one snapshot and no log before it, so that a lagging node needs the snapshot. */
     private static final NodeConfig.Snapshots SNAPSHOTS = new NodeConfig.Snapshots(200_000, 64L << 20, 1, 64 << 10);
 
+    final SlowCall slowCall = new SlowCall();
+
     private final Path directory;
+    private final boolean hasLimit;
     private final Network network;
     private final NodeConfig.Release release;
     private final NodeConfig.Timeouts timeouts;
@@ -56,6 +61,9 @@ final class Cluster implements AutoCloseable {
     /** For each node that was killed: completes when it can be started again. */
     private final Map<String, CompletableFuture<Void>> killed = new ConcurrentHashMap<>();
 
+    /** The provider of each node's latest run, if the protocol has a limit. */
+    private final Map<String, LimitedJournal.Provider> providers = new ConcurrentHashMap<>();
+
     private final Queue<CompletableFuture<Void>> closing = new ConcurrentLinkedQueue<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
@@ -65,6 +73,7 @@ final class Cluster implements AutoCloseable {
     Cluster(Path directory, NodeConfig.Release release, Duration flushPause, Protocol protocol) {
         this.network = Network.DEFAULT.withDeploy(protocol == Protocol.DEPLOY);
         this.directory = directory;
+        this.hasLimit = protocol.hasLimit();
         this.release = release;
         NodeConfig.Timeouts usual = NodeConfig.Timeouts.DEFAULT;
         this.timeouts = new NodeConfig.Timeouts(
@@ -107,6 +116,23 @@ final class Cluster implements AutoCloseable {
         return List.copyOf(failures);
     }
 
+    /** The promises and votes on slow calls that a node has stored, for a failure's message. */
+    String describeVotes(String node) {
+        try (Stream<Path> files = Files.walk(directory.resolve(node))) {
+            Path votes =
+                    files.filter(file -> file.endsWith("slow-calls")).findAny().orElse(null);
+            return votes == null ? "" : " votes=" + Files.readAllLines(votes);
+        } catch (IOException | UncheckedIOException e) {
+            return " votes=" + e;
+        }
+    }
+
+    /** Whether one running node has voted to keep a slow call, and another to fail it. */
+    boolean isVoteSplit() {
+        String votes = running().stream().map(this::describeVotes).collect(Collectors.joining());
+        return votes.contains("voted_keep") && votes.contains("voted_fail");
+    }
+
     /** Starts a node whose configuration lists {@code members}. */
     void start(String node, List<String> members, boolean isJoining) {
         setups.put(node, new Setup(members, isJoining));
@@ -134,7 +160,7 @@ final class Cluster implements AutoCloseable {
                         hub.network(node, setup.members()), transport, Surroundings::machineNanos)
                 .withOnly(LIMITS);
         try {
-            DsfmNode started = DsfmNode.launch(config, setup.isJoining(), Journal.catalog(), surroundings);
+            DsfmNode started = DsfmNode.launch(config, setup.isJoining(), catalog(node), surroundings);
             running.put(node, started);
             started.termination().whenComplete((done, failure) -> onExit(node, started, failure));
             synchronized (links()) {
@@ -145,6 +171,24 @@ final class Cluster implements AutoCloseable {
             started.awaitRestored();
         } catch (Exception e) {
             failures.add(node + " does not start: " + e);
+        }
+    }
+
+    private StateMachineCatalog catalog(String node) {
+        if (!hasLimit) {
+            return Journal.catalog();
+        }
+        LimitedJournal.Provider provider = new LimitedJournal.Provider(slowCall, node, providers.containsKey(node));
+        providers.put(node, provider);
+        return new StateMachineCatalog(List.of(provider));
+    }
+
+    /** Returns when no thread of this node is in the slow call any more. */
+    private void endSlowCall(String node) {
+        LimitedJournal.Provider provider = providers.get(node);
+        if (provider != null) {
+            provider.end();
+            Operator.require("the end of the slow call on " + node, provider::isIdle);
         }
     }
 
@@ -173,9 +217,32 @@ final class Cluster implements AutoCloseable {
         }
     }
 
+    /** Kills all nodes at once. After a power cut, they do not know which calls they have finished. */
+    void killAll(boolean isPowerCut) {
+        synchronized (links()) {
+            List<String> victims = running();
+            victims.forEach(links()::unplug);
+            for (String node : victims) {
+                kill(node);
+                if (isPowerCut) {
+                    killed.put(node, killed.get(node).thenRun(() -> loseLastCalls(node)));
+                }
+            }
+        }
+    }
+
+    private void loseLastCalls(String node) {
+        try {
+            Files.delete(directory.resolve(node).resolve("last-calls"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private CompletableFuture<Void> bury(String node, DsfmNode victim) {
         return inBackground(() -> {
             victim.fail("killed by the test", new Killed());
+            endSlowCall(node);
             victim.close();
             try {
                 FileTree.delete(directory.resolve(node));
@@ -253,6 +320,7 @@ final class Cluster implements AutoCloseable {
                 inBackground(one::close);
             }
         }
+        providers.keySet().forEach(this::endSlowCall);
         if (!Threads.await(Stage.BOUND, CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new)))) {
             failures.add("a node does not shut down");
         }

@@ -17,20 +17,34 @@ enum Fault {
     /** Like {@link #KILL_SENDER}, while the entries in the message are not yet in the sender's files. */
     KILL_SENDER_UNFLUSHED,
     /** The receiver is killed once it has handled the message, before it replies. */
-    KILL_RECEIVER;
+    KILL_RECEIVER,
+    /** The leader is killed after a message between two other nodes. */
+    KILL_LEADER,
+    /** All nodes are killed after this message. */
+    KILL_ALL,
+    /** Like {@link #KILL_ALL}, and each node loses the record of its last calls, which it never fsyncs. */
+    POWER_CUT;
+
+    boolean killsAll() {
+        return this == KILL_ALL || this == POWER_CUT;
+    }
 
     boolean killsSender() {
         return this == KILL_SENDER || this == KILL_SENDER_UNFLUSHED;
     }
 
     /** Receivers of one role are alike, so their number matters only if the fault ends the whole broadcast. */
-    boolean appliesTo(Point point) {
+    boolean appliesTo(Protocol protocol, Point point) {
         return switch (this) {
-            case CUT_FORWARD, CUT_BACK, CUT_BOTH, LOSE_REPLY -> point.nth() == 1;
+            case CUT_FORWARD, CUT_BOTH -> point.nth() == 1;
+            // A report is itself a reply, and has none.
+            case CUT_BACK, LOSE_REPLY -> point.nth() == 1 && !point.kind().isReport();
             case ISOLATE_SENDER -> point.isFromNode() && point.nth() <= 2;
             case KILL_SENDER -> point.isFromNode();
             case KILL_SENDER_UNFLUSHED -> point.nth() == 1 && point.kind().hasEntries();
             case KILL_RECEIVER -> point.nth() == 1 && point.isToNode();
+            case KILL_LEADER -> protocol.hasLimit() && point.nth() == 1 && !point.involvesLeader();
+            case KILL_ALL, POWER_CUT -> protocol.hasLimit();
         };
     }
 }

@@ -63,6 +63,13 @@ final class FaultEnumerationTest {
             "remove/4/committed/idle/joint/leader/follower/2/kill-sender",
             "replace/1/committed/busy/joint/follower/subject/1/kill-sender");
 
+    /** These run with every sample. The last one has found a split vote, though only in one run of many. */
+    private static final List<String> VOTES = List.of(
+            "abort/3/committed/busy/report-fail/follower/leader/1/kill-all",
+            "cold/3/committed/idle/result/leader/writer/1/power-cut",
+            "late/3/committed/idle/report/leader/follower/1/cut-forward",
+            "slow/3/committed/idle/question/follower/follower/1/kill-leader");
+
     private final ExecutorService workers = Executors.newFixedThreadPool(NODES);
     private final Semaphore nodes = new Semaphore(NODES, true);
     private final AtomicInteger trials = new AtomicInteger();
@@ -83,8 +90,9 @@ final class FaultEnumerationTest {
         List<Outcome> outcomes = new ArrayList<>(runAll("without faults", withoutFaults(selected)));
         List<Case> cases = new ArrayList<>();
         outcomes.forEach(outcome -> cases.addAll(withFaults(outcome)));
-        (CASES.isEmpty() ? REGRESSIONS : selected)
-                .stream().filter(FaultEnumerationTest::isWhole).map(Case::parse).forEach(cases::add);
+        Stream<String> named =
+                CASES.isEmpty() ? Stream.concat(REGRESSIONS.stream(), VOTES.stream()) : selected.stream();
+        named.filter(FaultEnumerationTest::isWhole).map(Case::parse).forEach(cases::add);
         Collections.shuffle(cases, new Random(SEED)); // spreads the load
         List<Outcome> faulty = runAll("with faults", cases);
         outcomes.addAll(faulty);
@@ -99,7 +107,10 @@ final class FaultEnumerationTest {
                         .filter(outcome -> outcome.failure() != null)
                         .map(FaultEnumerationTest::describe))
                 .isEmpty();
-        assertThat(missed.size()).as("cases that missed their message").isLessThanOrEqualTo(faulty.size() / 10);
+        // A race, by design, has other messages each time that the other decision wins.
+        assertThat(missed.stream().filter(test -> test.protocol() != Protocol.LATE))
+                .as("cases that missed their message")
+                .hasSizeLessThanOrEqualTo(faulty.size() / 10);
     }
 
     private static boolean isWhole(String text) {
@@ -109,17 +120,23 @@ final class FaultEnumerationTest {
     private static List<Case> withoutFaults(List<String> selected) {
         return Stream.of(Protocol.values())
                 .flatMap(protocol -> protocol.sizes().stream().map(voters -> Case.withoutFault(protocol, voters)))
+                .filter(test -> !CASES.isEmpty() || isSampled(test))
                 .filter(test -> selected.stream()
                         .anyMatch(start -> start.isEmpty()
                                 || !isWhole(start) && test.toString().startsWith(start + "/")))
                 .toList();
     }
 
+    /** A vote waits for several time limits, so the sample leaves most of its runs to {@link #VOTES}. */
+    private static boolean isSampled(Case run) {
+        return !run.protocol().hasLimit() || run.protocol() == Protocol.HANG && run.voters() == 3;
+    }
+
     private static List<Case> withFaults(Outcome run) {
         List<Case> cases = new ArrayList<>();
         for (Point point : run.passed()) {
             Stream.of(Fault.values())
-                    .filter(fault -> fault.appliesTo(point) && (FAULT == null || fault == FAULT))
+                    .filter(fault -> fault.appliesTo(run.test().protocol(), point) && (FAULT == null || fault == FAULT))
                     .forEach(fault -> cases.add(run.test().with(point, fault, SEED)));
         }
         if (!CASES.isEmpty()) {

@@ -29,7 +29,7 @@ import java.util.jar.JarOutputStream;
 final class Journal implements StateMachine {
 
     static final String APPLICATION = "journal";
-    /** The place in the reply to a poison input, which is a negative number. */
+    /** The place in the reply to a poison input, which is a negative number, and to a call that the group failed. */
     static final int FAILED = -1;
 
     /** How long a poison input runs until it has used up its budget. */
@@ -46,6 +46,14 @@ final class Journal implements StateMachine {
         static Reply of(byte[] bytes) {
             ByteBuffer in = ByteBuffer.wrap(bytes);
             return new Reply(in.getLong(), in.getInt(), in.getInt());
+        }
+
+        byte[] bytes() {
+            return ByteBuffer.allocate(16)
+                    .putLong(number)
+                    .putInt(place)
+                    .putInt(version)
+                    .array();
         }
     }
 
@@ -118,7 +126,7 @@ final class Journal implements StateMachine {
         return file;
     }
 
-    private Journal(int version) {
+    Journal(int version) {
         this.version = version;
     }
 
@@ -141,11 +149,7 @@ final class Journal implements StateMachine {
     @Override
     public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
         long number = input.getLong();
-        outputs.reply(ByteBuffer.allocate(16)
-                .putLong(number)
-                .putInt(number < 0 ? FAILED : numbers.size())
-                .putInt(version)
-                .array());
+        outputs.reply(new Reply(number, number < 0 ? FAILED : numbers.size(), version).bytes());
         if (number < 0) {
             LockSupport.parkNanos(POISON_TIME.toNanos());
             outputs.markFailed(new IllegalStateException("a poison input"));

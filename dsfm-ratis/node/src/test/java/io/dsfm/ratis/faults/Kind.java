@@ -2,10 +2,11 @@ package io.dsfm.ratis.faults;
 
 import io.dsfm.ratis.core.Input;
 import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.node.coordination.LimitProtocol;
+import io.dsfm.ratis.node.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.upgrade.JarProtocol;
 import io.dsfm.ratis.peer.MemoryLinks.Message;
 import io.dsfm.ratis.peer.MemoryLinks.Part;
-import io.dsfm.ratis.peer.PeerMessage;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.NodeFrame;
 import java.io.IOException;
@@ -27,6 +28,16 @@ enum Kind {
     JOIN_REPLY,
     FALLBACK_POLL,
     JAR_FETCH,
+    /** A node asks another about a slow call. */
+    QUESTION,
+    /** The answer of a node that has not voted. */
+    REPORT,
+    /** The answer of a node that has voted to keep the call, or knows that it is kept. */
+    REPORT_KEEP,
+    /** The answer of a node that has voted to fail the call, or knows that it has failed. */
+    REPORT_FAIL,
+    /** A node passes on the failures that it has recorded. */
+    SKIP_NOTICE,
     SNAPSHOT_CHUNK,
     SNAPSHOT_END,
     OPEN_SESSION,
@@ -52,12 +63,16 @@ enum Kind {
         return compareTo(INPUTS) >= 0;
     }
 
+    boolean isReport() {
+        return this == REPORT || this == REPORT_KEEP || this == REPORT_FAIL;
+    }
+
     static Kind of(Message message) {
         try {
             if (message.type() == null) {
                 return message.part() == Part.REQUEST ? ofClient(message.body()) : ofNode(message.body());
             }
-            return message.part() == Part.REPLY ? OTHER : ofPeer(message);
+            return message.part() == Part.REPLY ? Reports.kindOf(message) : ofPeer(message);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -81,9 +96,6 @@ enum Kind {
 
     private static Kind ofPeer(Message message) throws IOException {
         byte[] body = message.body();
-        if (message.type() == PeerMessage.PROGRESS && message.part() == Part.REQUEST && JarProtocol.isRequest(body)) {
-            return JAR_FETCH;
-        }
         return switch (message.type()) {
             case REQUEST_VOTE -> RequestVoteRequestProto.parseFrom(body).getPreVote() ? PRE_VOTE : VOTE;
             case START_LEADER_ELECTION -> TIMEOUT_NOW;
@@ -96,10 +108,22 @@ enum Kind {
                 InstallSnapshotRequestProto.parseFrom(body).getSnapshotChunk().getDone()
                         ? SNAPSHOT_END
                         : SNAPSHOT_CHUNK;
-            case PROGRESS ->
-                message.part() == Part.ONE_WAY ? ofProgress(body) : body[0] == FALLBACK_REQUEST ? FALLBACK_POLL : OTHER;
+            case PROGRESS -> message.part() == Part.ONE_WAY ? ofProgress(body) : ofRequest(body);
             case READ_INDEX -> OTHER;
         };
+    }
+
+    private static Kind ofRequest(byte[] body) {
+        if (JarProtocol.isRequest(body)) {
+            return JAR_FETCH;
+        }
+        if (LimitProtocol.isRequest(body)) {
+            return QUESTION;
+        }
+        if (PoisonProtocol.isRequest(body)) {
+            return SKIP_NOTICE;
+        }
+        return body[0] == FALLBACK_REQUEST ? FALLBACK_POLL : OTHER;
     }
 
     private static Kind ofProgress(byte[] body) {

@@ -46,8 +46,12 @@ final class Operator implements AutoCloseable {
 
     /** The status of every node that answers. */
     List<Status> statuses() {
+        return statuses(true);
+    }
+
+    List<Status> statuses(boolean isBrief) {
         return cluster.running().stream()
-                .map(node -> console.status(node, true).exceptionally(failure -> null))
+                .map(node -> console.status(node, isBrief).exceptionally(failure -> null))
                 .toList()
                 .stream()
                 .map(CompletableFuture::join)
@@ -245,7 +249,7 @@ final class Operator implements AutoCloseable {
     /** The state of the group, for a failure's message. */
     String describe() {
         return statuses().stream()
-                        .map(node -> "%s %s term=%d last=%d commit=%d voters=%s%s"
+                        .map(node -> "%s %s term=%d last=%d commit=%d voters=%s%s%s"
                                 .formatted(
                                         node.getNode(),
                                         node.getRole(),
@@ -253,6 +257,7 @@ final class Operator implements AutoCloseable {
                                         node.getLastLogIndex(),
                                         node.getCommitIndex(),
                                         voters(node),
+                                        cluster.describeVotes(node.getNode()),
                                         node.getReady() ? "" : " (" + node.getReadyReason() + ")"))
                         .collect(Collectors.joining("; "))
                 + "; last refusal: " + lastRefusal;

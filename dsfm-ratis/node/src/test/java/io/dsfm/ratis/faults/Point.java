@@ -20,6 +20,10 @@ record Point(Kind kind, String from, String to, int nth) {
         return isNode(to);
     }
 
+    boolean involvesLeader() {
+        return from.equals(LEADER) || to.equals(LEADER);
+    }
+
     private static boolean isNode(String role) {
         return role.equals(LEADER) || role.equals(FOLLOWER) || role.equals(SUBJECT);
     }

@@ -10,9 +10,14 @@ import static io.dsfm.ratis.faults.Kind.JOIN_POLL;
 import static io.dsfm.ratis.faults.Kind.JOIN_REPLY;
 import static io.dsfm.ratis.faults.Kind.OPEN_SESSION;
 import static io.dsfm.ratis.faults.Kind.PRE_VOTE;
+import static io.dsfm.ratis.faults.Kind.QUESTION;
+import static io.dsfm.ratis.faults.Kind.REPORT;
+import static io.dsfm.ratis.faults.Kind.REPORT_FAIL;
+import static io.dsfm.ratis.faults.Kind.REPORT_KEEP;
 import static io.dsfm.ratis.faults.Kind.RESULT;
 import static io.dsfm.ratis.faults.Kind.SESSION_ENTRY;
 import static io.dsfm.ratis.faults.Kind.SESSION_OPENED;
+import static io.dsfm.ratis.faults.Kind.SKIP_NOTICE;
 import static io.dsfm.ratis.faults.Kind.SNAPSHOT_CHUNK;
 import static io.dsfm.ratis.faults.Kind.SNAPSHOT_END;
 import static io.dsfm.ratis.faults.Kind.SUBMIT;
@@ -21,6 +26,7 @@ import static io.dsfm.ratis.faults.Kind.VOTE;
 import static io.dsfm.ratis.faults.Stage.NEW;
 
 import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.faults.SlowCall.Step;
 import io.dsfm.ratis.jar.Fingerprint;
 import io.dsfm.ratis.peer.MemoryLinks.Cut;
 import io.dsfm.ratis.proto.Status;
@@ -241,6 +247,55 @@ enum Protocol {
                         .join();
             };
         }
+    },
+    /** A call never finishes, and the group fails it. One follower cannot abort it, and has to rebuild its instance. */
+    HANG(1, 5, INPUTS, QUESTION, REPORT, REPORT_FAIL, SKIP_NOTICE, RESULT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            List<String> deaf = stage.followers().stream().limit(1).toList();
+            return exceedLimit(stage, attempt -> deaf.contains(attempt.node()) ? Step.RUN_DEAF : Step.RUN);
+        }
+    },
+    /** A call is aborted at once on every node, and the group fails it. */
+    ABORT(3, 3, QUESTION, REPORT, REPORT_FAIL, SKIP_NOTICE) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return exceedLimit(stage, attempt -> Step.ABORT);
+        }
+    },
+    /**
+     * A call is slow, but the leader finishes it within the limit, so the group keeps it. Without the leader, either decision
+     * may win: the others finish just as they become far over the limit.
+     */
+    SLOW(1, 3, INPUTS, QUESTION, REPORT, REPORT_KEEP, RESULT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return exceedLimit(
+                    stage, attempt -> Step.finishIf(attempt.limits() > (isOnLeader(stage, attempt) ? 0.7 : 3.05)));
+        }
+    },
+    /**
+     * The leader finishes a call just as the voters learn that it is over the limit, so either decision may win. From then
+     * on, the leader is quick to finish it, also after a restart.
+     */
+    LATE(3, 3, REPORT, REPORT_KEEP, REPORT_FAIL, SKIP_NOTICE) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return exceedLimit(
+                    stage,
+                    attempt -> Step.finishIf(
+                            attempt.limits() > 2 || isOnLeader(stage, attempt) && stage.reports.isAnyOver()));
+        }
+    },
+    /** The leader acknowledges a call at once. It is over the limit on the others, and on any node after a restart. */
+    COLD(1, 3, INPUTS, RESULT) {
+        @Override
+        Runnable prepare(Stage stage) {
+            return exceedLimit(
+                    stage,
+                    attempt -> Step.finishIf(
+                            attempt.limits() > 2 || isOnLeader(stage, attempt) && !attempt.isAfterRestart()));
+        }
     };
 
     private static final long SHARED_CLIENT_ID = 2;
@@ -258,7 +313,15 @@ enum Protocol {
     abstract Runnable prepare(Stage stage) throws Exception;
 
     List<Integer> sizes() {
-        return IntStream.rangeClosed(votersMin, votersMax).boxed().toList();
+        return IntStream.rangeClosed(votersMin, votersMax)
+                .filter(voters -> voters % 2 == 1 || !hasLimit()) // a vote has many cases
+                .boxed()
+                .toList();
+    }
+
+    /** Whether the state machine has a time limit, and the protocol is the vote on a {@link SlowCall}. */
+    boolean hasLimit() {
+        return this == HANG || this == ABORT || this == SLOW || this == LATE || this == COLD;
     }
 
     int fewestVoters(int voters) {
@@ -289,6 +352,17 @@ enum Protocol {
             stage.reconnect(stage.leader);
         }
         stage.write().join();
+    }
+
+    /** A retry with the same idempotency key and an ordinary write wait behind the slow call. */
+    private static Runnable exceedLimit(Stage stage, SlowCall.Pace pace) {
+        stage.cluster.slowCall.pace = pace;
+        return () -> CompletableFuture.allOf(stage.submitSlowCall(), stage.submitSlowCall(), stage.write())
+                .join();
+    }
+
+    private static boolean isOnLeader(Stage stage, SlowCall.Attempt attempt) {
+        return attempt.node().equals(stage.leader);
     }
 
     private static Runnable wipe(Stage stage, String node) throws Exception {

@@ -36,6 +36,7 @@ final class Stage implements AutoCloseable {
     final Console console;
     final Operator operator;
     final History history = new History();
+    final Reports reports = new Reports();
     /** The nodes that start the group. */
     final List<String> founders;
     /** Each set of voters that the group has during the protocol. The last is the final one. */
@@ -148,6 +149,10 @@ final class Stage implements AutoCloseable {
                 throw new AssertionError("a reply belongs to another request: " + reply);
             }
         });
+    }
+
+    CompletableFuture<?> submitSlowCall() {
+        return cluster.slowCall.submit(writer);
     }
 
     /** Writes, and waits until the input is on a majority's disks. */

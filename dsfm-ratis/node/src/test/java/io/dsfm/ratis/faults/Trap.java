@@ -137,6 +137,14 @@ final class Trap implements Consumer<Message> {
                     stage.cluster.kill(to);
                 }
             }
+            case KILL_LEADER -> {
+                links.pass(message);
+                stage.cluster.kill(stage.leader);
+            }
+            case KILL_ALL, POWER_CUT -> {
+                links.pass(message);
+                stage.cluster.killAll(test.fault() == Fault.POWER_CUT);
+            }
         }
     }
 }

@@ -144,18 +144,26 @@ final class Trial {
         if (test.isBusy()) {
             load.scheduleWithFixedDelay(this::writeIfIdle, 0, WRITE_MILLIS, TimeUnit.MILLISECONDS);
         }
-        stage.cluster.links().intercept(trap);
+        stage.cluster.links().intercept(trap.andThen(stage.reports::onMessage));
         CompletableFuture<?> done = CompletableFuture.runAsync(protocol, Threads::start);
         // A protocol that cuts a link itself may be unable to end before it is healed.
         Threads.await(FAULT_TIME.multipliedBy(6), CompletableFuture.anyOf(trap.sprung, done));
         if (Threads.await(TRAILING_TIME, trap.sprung)) {
             CompletableFuture<?> write = stage.write();
-            Threads.pause(test.fault() == Fault.LOSE_REPLY ? TRAILING_TIME : FAULT_TIME);
+            boolean isOver = test.fault() == Fault.LOSE_REPLY || test.fault().killsAll();
+            Threads.pause(isOver ? TRAILING_TIME : FAULT_TIME);
             if (hasQuorum(trap.sprung.join())) {
-                Operator.require("a write during the fault, which leaves a quorum", write);
+                Operator.require(
+                        "a write during the fault, which leaves a quorum", () -> write.isDone() || needsAllVoters());
+                write.getNow(null); // throws if the write has failed
             }
         }
         return done;
+    }
+
+    /** If the node that has finished the call is lost in the middle of a close vote, only its vote can break the tie. */
+    private boolean needsAllVoters() {
+        return test.protocol() == Protocol.LATE && stage.cluster.isVoteSplit();
     }
 
     private void writeIfIdle() {
@@ -174,6 +182,8 @@ final class Trial {
             case CUT_FORWARD, CUT_BACK, CUT_BOTH -> hasQuorumWithout(at.from()) && hasQuorumWithout(at.to());
             case ISOLATE_SENDER, KILL_SENDER, KILL_SENDER_UNFLUSHED -> hasQuorumWithout(at.from());
             case KILL_RECEIVER -> hasQuorumWithout(at.to());
+            case KILL_LEADER -> hasQuorumWithout(stage.leader);
+            case KILL_ALL, POWER_CUT -> false;
         };
     }
 
@@ -191,7 +201,10 @@ final class Trial {
     }
 
     private void recover(CompletableFuture<?> done) {
-        stage.cluster.links().intercept(stage.cluster.links()::pass);
+        stage.cluster.links().intercept(message -> {
+            stage.cluster.links().pass(message);
+            stage.reports.onMessage(message);
+        });
         stage.cluster.heal();
         Operator.require("a write after healing", stage.write());
         load.shutdown();
@@ -211,7 +224,34 @@ final class Trial {
 
     private void check() {
         Operator.require("the end of all writes", stage.history::areWritesDone);
-        String violation = stage.history.violation(Operator.require("a read after healing", stage.read()));
+        List<Long> last = Operator.require("a read after healing", stage.read());
+        requireNone(stage.history.violation(last));
+        if (test.protocol().hasLimit()) {
+            checkDecision(last);
+        }
+    }
+
+    /** The reply to a write has its place in the journal, so equal outputs show that the slow call had the same effect. */
+    private void checkDecision(List<Long> last) {
+        requireNone(stage.reports.violation());
+        Operator.require("a late retry of the slow call", stage.submitSlowCall());
+        Operator.require("a write after the slow call", stage.write());
+        Operator.require("all nodes have the same decision and outputs", () -> {
+            List<Status> nodes = stage.operator.statuses(false);
+            return nodes.size() == test.voters() && SlowCall.isAgreed(nodes);
+        });
+        List<Status> nodes = stage.operator.statuses(false);
+        requireNone(stage.cluster.slowCall.violation(last, nodes.get(0).getSkippedInputsList()));
+        for (Status node : nodes) {
+            // The rebuild after a divergence would hide an instance that has defied the decision.
+            if (node.getDivergences() > 0) {
+                throw new AssertionError(
+                        "an instance has diverged: node=" + node.getNode() + ", " + node.getLastDivergence());
+            }
+        }
+    }
+
+    private static void requireNone(@Nullable String violation) {
         if (violation != null) {
             throw new AssertionError(violation);
         }
