@@ -17,8 +17,13 @@ import java.nio.ByteBuffer;
 import java.util.Locale;
 import java.util.concurrent.Semaphore;
 
-/** An application that replies with the words it gets and counts them; its bugs are the inputs {@code throw}, {@code hang} and {@code hang later}. */
+/**
+ * An application that replies with the words it gets and counts them. Its bugs are the inputs {@code throw}, {@code hang},
+ * {@code hang later} and {@code halt}, which ends the JVM.
+ */
 public class EchoProvider implements StateMachineProvider {
+
+    static final int HALT_EXIT_CODE = 99;
 
     @Override
     public String application() {
@@ -110,7 +115,9 @@ public class EchoProvider implements StateMachineProvider {
             if (text.equals("throw")) {
                 throw new IllegalStateException("injected");
             }
-            if (text.equals("hang")) {
+            if (text.equals("halt")) {
+                Runtime.getRuntime().halt(HALT_EXIT_CODE);
+            } else if (text.equals("hang")) {
                 new Semaphore(0).acquireUninterruptibly();
             } else if (text.equals("hang later")) {
                 outputs.scheduleTimer(1, context.timestampNanos());

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.directory.FileTree;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The runbook for a state machine that hangs or throws on every node, with processes that are killed. */
+/** The runbook for a state machine that hangs, throws or crashes on every node, with processes that are killed. */
 @Timeout(600)
 final class SkipCommandIT {
 
@@ -46,6 +48,7 @@ final class SkipCommandIT {
                 assertThat(run("skip", "--sequence", "1").err()).contains("nothing was skipped");
                 skipAHangAfterARestart(client);
                 skipAnExceptionThatHasTheSameSequence(client);
+                skipACrashLoop(client);
                 skipATimer(client);
             }
             kill("n1", "n2", "n3");
@@ -82,7 +85,11 @@ final class SkipCommandIT {
     }
 
     private void skipAHangAfterARestart(GroupClient client) throws Exception {
-        CompletableFuture<Result> poison = submit(client, "hang");
+        // The client sends the retries without waiting, so they enter the log behind the first copy.
+        SubmitOptions keyed = SubmitOptions.DEFAULT.withIdempotencyKey("retried");
+        List<CompletableFuture<Result>> copies = Stream.generate(() -> client.submit("hang".getBytes(UTF_8), keyed))
+                .limit(3)
+                .toList();
         assertThat(awaitStatus(3, ": plain stalled in an input: method=EchoProvider\\$Echo.execute, sequence=2"))
                 .contains("    at io.dsfm.ratis.cli.EchoProvider$Echo.execute(");
         kill("n1", "n2", "n3");
@@ -98,7 +105,9 @@ final class SkipCommandIT {
         assertThat(run("skip", "--sequence", "2").out()).startsWith("skipped the input: sequence=2");
         kill("n2");
         assertThat(run("skip", "--sequence", "2").out()).contains("already skipped");
-        assertThatThrownBy(poison::get).hasMessageContaining("an operator skipped the request");
+        assertThat(copies)
+                .allSatisfy(
+                        copy -> assertThatThrownBy(copy::get).hasMessageContaining("an operator skipped the request"));
         start("n2");
         awaitStatus(3, "trusted +\\d+ +1 ");
     }
@@ -116,6 +125,44 @@ final class SkipCommandIT {
         assertThat(run("skip", "--sequence", "2", "--input", id).exitCode()).isZero();
         assertThatThrownBy(poison::get).hasMessageContaining("an operator skipped the request");
         assertThat(submit(client, "two").get().sequence()).isEqualTo(2);
+    }
+
+    private void skipACrashLoop(GroupClient client) throws Exception {
+        awaitStatus(3, "trusted +\\d+ +2 ");
+        CompletableFuture<Result> poison = submit(client, "halt");
+        // The leader may die before it has sent the entry, so it can take more than one round to reach a quorum.
+        List<String> deaths = new ArrayList<>();
+        awaitSupervised(2, ": plain crashed the node in an input.*sequence=3", deaths);
+        assertThat(deaths).hasSizeGreaterThanOrEqualTo(4);
+        assertThat(poison).isNotDone();
+
+        // The command needs every node, and the third may still be restarting.
+        await(1, "skipped the input: sequence=3|already skipped", () -> {
+            restartHalted(deaths);
+            CommandRun skip = run("skip", "--sequence", "3");
+            return skip.out() + skip.err();
+        });
+
+        awaitSupervised(3, "trusted +\\d+ +2 ", deaths);
+        assertThatThrownBy(poison::get).hasMessageContaining("an operator skipped the request");
+    }
+
+    private void awaitSupervised(int count, String regex, List<String> deaths) throws Exception {
+        await(count, regex, () -> {
+            restartHalted(deaths);
+            return run("status").out();
+        });
+    }
+
+    /** Does a supervisor's work, and adds each node that it restarts to the list. */
+    private void restartHalted(List<String> deaths) throws Exception {
+        for (String node : EchoGroup.NODES) {
+            if (!nodes.get(node).isAlive()) {
+                assertThat(nodes.get(node).exitValue()).isEqualTo(EchoProvider.HALT_EXIT_CODE);
+                deaths.add(node);
+                start(node);
+            }
+        }
     }
 
     private void skipATimer(GroupClient client) throws Exception {
@@ -155,15 +202,20 @@ final class SkipCommandIT {
     }
 
     /** Waits until {@code dsfm status} has at least this many matches, and returns its output. */
-    private String awaitStatus(int count, String regex) throws InterruptedException {
+    private String awaitStatus(int count, String regex) throws Exception {
+        return await(count, regex, () -> run("status").out());
+    }
+
+    /** Repeats a command until its output has at least this many matches, and returns that output. */
+    private static String await(int count, String regex, Callable<String> command) throws Exception {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
         while (true) {
-            String status = run("status").out();
-            if (Pattern.compile(regex).matcher(status).results().count() >= count) {
-                return status;
+            String output = command.call();
+            if (Pattern.compile(regex).matcher(output).results().count() >= count) {
+                return output;
             }
             assertThat(System.nanoTime() - deadlineNanos)
-                    .as("%d times %s in %s", count, regex, status)
+                    .as("%d times %s in %s", count, regex, output)
                     .isNegative();
             Thread.sleep(200);
         }
