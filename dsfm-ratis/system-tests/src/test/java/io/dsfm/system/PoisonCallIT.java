@@ -74,6 +74,7 @@ final class PoisonCallIT {
 
             losesOneNodeToACrashingQuery();
             failsACallThatCrashesTheJvm();
+            fails("AllocateForever"); // may fill the heap, and so end a node, before the node can stop it
             keepsAnAcknowledgedCallThatReplaysSlowly(flag);
             group.dsfm("n2", "backup", backup.toString()).finish();
             assertThat(group.takeDeaths()).isEmpty();
@@ -82,8 +83,7 @@ final class PoisonCallIT {
     }
 
     private void failsCallsThatANodeCanAbort() throws Exception {
-        for (String method : List.of(
-                "Recurse", "CatchOverflow", "CatchOutOfMemory", "AllocateForever", "AllocateHugeArray", "Exit")) {
+        for (String method : List.of("Recurse", "CatchOverflow", "CatchOutOfMemory", "AllocateHugeArray", "Exit")) {
             fails(method);
         }
     }
@@ -161,6 +161,7 @@ final class PoisonCallIT {
     private void keepsAnAcknowledgedCallThatReplaysSlowly(Path flag) throws Exception {
         transfers("SlowIfFlagged");
         group.killAll();
+        group.takeDeaths(); // only those of the replay count
         Files.createFile(flag);
 
         group.start();
