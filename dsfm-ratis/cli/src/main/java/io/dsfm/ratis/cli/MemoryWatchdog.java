@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.thread.Runaways;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -24,6 +25,9 @@ import java.util.Set;
  * <p>The JVM clears all soft references before it throws that error, so a cleared canary means that an allocation may
  * have failed. Memory counts as exhausted if a collection at that time left the heap nearly full, if metaspace is
  * nearly full, or if this class cannot allocate either.
+ *
+ * <p>While there are {@link Runaways}, a nearly full heap is enough. The JVM would otherwise collect garbage for up to a
+ * minute before an allocation fails.
  *
  * <p>The JVM counts the collections that leave a pool above its threshold. This class reads those counts, not the
  * usage, because the thread that filled the heap may drop its objects, and a further collection may free them, before
@@ -133,6 +137,9 @@ final class MemoryWatchdog {
             // Read before the canary, so that the collection that clears it is never taken for an earlier one.
             for (int i = 0; i < heap.length; i++) {
                 counts[i] = heap[i].getCollectionUsageThresholdCount();
+            }
+            if (Runaways.exist() && wasHeapFull(counts)) {
+                return;
             }
             boolean isAlarm = canary.get() == null;
             if (isAlarm) {

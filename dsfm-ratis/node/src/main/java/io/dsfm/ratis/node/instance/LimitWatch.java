@@ -95,6 +95,13 @@ final class LimitWatch {
         publish(runningNanos, nowNanos);
     }
 
+    /** The service is aborting the call, but may be unable to end it. */
+    void onAborting(MachineCall call, long nowNanos) {
+        if (call.isSkippable() && gate.skipOf(call) == null) {
+            watch(call, nowNanos).reach(Standing.OVER);
+        }
+    }
+
     private static Standing standingOf(CallGate.Reason reason) {
         return switch (reason) {
             case ABORTED -> Standing.OVER;

@@ -2,6 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.LimitVote.Standing;
 import io.dsfm.ratis.core.MachineCall;
+import io.dsfm.ratis.thread.Runaways;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ public final class StallWatch {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatch.class);
     /** A longer gap between ticks is a pause of the whole process, and does not count against the call. */
     private static final long TICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** An aborted call normally ends long before this. */
+    private static final long RUNAWAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long NOT_ABORTED = -1;
 
@@ -73,13 +77,30 @@ public final class StallWatch {
             return; // a stack trace would block now
         }
         if (sample != null && sample.marker().replica().machine().watchCall()) {
-            gate.slot.suspect(); // the heap may be exhausted before the call notices
-            QueryWatch.ban(sample);
+            onAborting(sample, nowNanos);
         }
         limits.tick(sample, watchedNanos, nowNanos);
         reviewFault(sample);
-        if (sample != null && watchedNanos > 0 && gate.waiting() == null) {
+        if (gate.waiting() != null) {
+            abortedNanos = NOT_ABORTED; // another attempt may follow
+        } else if (sample != null && watchedNanos > 0) {
             onRunning(sample);
+        }
+    }
+
+    /** The call may be filling the heap, so this process may end before the call notices that it is aborted. */
+    private void onAborting(CallMarker.Sample sample, long nowNanos) {
+        if (!sample.marker().isIn(sample)) {
+            return;
+        }
+        gate.slot.suspect();
+        QueryWatch.ban(sample);
+        limits.onAborting(sample.call(), nowNanos);
+        if (abortedNanos == NOT_ABORTED) {
+            abortedNanos = watchedNanos;
+        }
+        if (watchedNanos - abortedNanos >= RUNAWAY_NANOS) {
+            Runaways.add(sample.marker().thread, () -> sample.marker().isIn(sample));
         }
     }
 
