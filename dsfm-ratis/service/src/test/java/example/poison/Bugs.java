@@ -13,6 +13,7 @@ import io.dsfm.service.runtime.probe.ProbeProto;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** A service whose request names what it does. It is outside DSFM's packages, which are not transformed. */
@@ -69,6 +70,7 @@ public class Bugs {
     private static volatile Object garbage = "";
 
     final Table<Long, Note> notes;
+    private int openScopes;
 
     public Bugs(State state) {
         notes = state.table("notes", Keys.LONG, Note.getDefaultInstance());
@@ -120,6 +122,9 @@ public class Bugs {
             case "probe" -> probe();
             case "garbage" -> makeGarbage((int) number);
             case "hook" -> hook();
+            case "scoped" -> scoped(number);
+            case "scopes" -> openScopes;
+            case "foreign-reference" -> swallowInFuture(number);
             case "streams", "future", "reference", "task", "pattern", "threads", "parallel" ->
                 LibraryBugs.run(words[0], number);
             default -> misbehave(words[0]);
@@ -188,6 +193,38 @@ public class Bugs {
         } catch (Throwable e) {
         }
         return 0;
+    }
+
+    /** Loops, or recurses if the depth is not 0, between two calls that belong together. */
+    private long scoped(long depth) {
+        addScopes(1);
+        try {
+            if (depth == 0) {
+                spin();
+            }
+            return nest(depth);
+        } finally {
+            addScopes(-1);
+        }
+    }
+
+    private void addScopes(int count) {
+        openScopes += count;
+    }
+
+    private static long swallowInFuture(long depth) {
+        return CompletableFuture.completedFuture(depth)
+                .thenApply(Foreign::nest)
+                .exceptionally(swallowed -> 0L)
+                .join();
+    }
+
+    static final class Foreign {
+        private Foreign() {}
+
+        static long nest(long depth) {
+            return depth == 0 ? 0 : 1 + nest(depth - 1);
+        }
     }
 
     private static long count(long times) {

@@ -45,6 +45,9 @@ final class InputExecutor {
     /** When the leader should ask for a background step. Only whether there is such a time affects execution. */
     private long stepNanos = TimerTable.NO_DEADLINE;
 
+    /** Whether the last call was one that the group has failed. */
+    boolean isFailureRecorded;
+
     MachineCall.Listener calls = MachineCall.Listener.NONE;
     LongSupplier stepClock = () -> 0;
 
@@ -100,6 +103,7 @@ final class InputExecutor {
      */
     private boolean beginAttempt(@Nullable Throwable aborted, boolean isReplyDue) {
         boolean isFailed = calls.isFailed(aborted) || nextSkip() == SkipKind.FAIL;
+        isFailureRecorded = isFailed;
         cursor.isRepeated = aborted != null && !isFailed;
         output.begin(isReplyDue);
         return isFailed;

@@ -274,6 +274,11 @@ public final class Replica implements AutoCloseable {
         return Objects.requireNonNull(output.failure());
     }
 
+    /** Whether that fallback follows the group's recorded decision, and so needs no other confirmation. */
+    public boolean isFallbackRecorded() {
+        return inputs.isFailureRecorded;
+    }
+
     /**
      * Returns a digest of the machine's state, the timers and all outputs. It is equal on all replicas at the same
      * sequence, even if some have since executed housekeeping inputs.

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one thread at a time runs the body. Any thread may stop it.
  *
- * <p>Invariants: while it is spoiled or stopped, every poll outside a class initializer throws, so a handler that catches
- * the error still ends. The thread is interrupted only under this object's lock, and only while it runs the body.
+ * <p>Invariants: once it is spoiled or stopped, the handler gets one error, and then a bounded grace period for its finally
+ * blocks. After that, every poll outside a class initializer throws, so a handler that catches the error still ends.
+ * The thread is interrupted only under this object's lock, and only while it runs the body.
  */
 public final class Attempt {
 
@@ -48,6 +49,10 @@ public final class Attempt {
     private static final int FIRST_PROBE_TICKS = 64;
     /** A level of recursion through a stream takes over 1 KB, and this many must fit into the probed headroom. */
     private static final int NEXT_PROBE_TICKS = 16;
+
+    // The grace period. A finally block that is cut short may leave behind state that changes later results.
+    private static final int GRACE_POLLS = 2_000_000;
+    private static final long GRACE_NANOS = 1_000_000_000L;
 
     private static final int INSPECTED_FRAMES_MAX = 1024;
 
@@ -80,6 +85,9 @@ public final class Attempt {
     private @Nullable Throwable fault;
     private @Nullable Throwable thrown;
     private StackTraceElement @Nullable [] place;
+    private boolean isUnwinding;
+    private int gracePollsLeft;
+    private long graceEndNanos;
     private int ticksLeft;
     private int entriesSeen;
 
@@ -141,7 +149,7 @@ public final class Attempt {
         if (found != null) {
             spoil(found);
         }
-        throwIfStopped();
+        throwIfEnding();
     }
 
     /** Runs the body on this thread. The result counts only if {@link #throwIfFailed} then returns. */
@@ -150,6 +158,7 @@ public final class Attempt {
         fault = null;
         thrown = null;
         place = null;
+        isUnwinding = false;
         ticksLeft = FIRST_PROBE_TICKS;
         entriesSeen = Guard.entries;
         CURRENT.set(this);
@@ -241,6 +250,15 @@ public final class Attempt {
     }
 
     void throwIfStopped() {
+        if (isUnwinding && gracePollsLeft > 0 && System.nanoTime() - graceEndNanos < 0) {
+            gracePollsLeft--;
+        } else {
+            throwIfEnding();
+        }
+    }
+
+    /** Like {@link #throwIfStopped}, but also during the grace period. */
+    private void throwIfEnding() {
         if ((limit == null && fault == null) || initializers > 0) {
             return;
         }
@@ -251,7 +269,16 @@ public final class Attempt {
             }
             place = stack;
         }
+        beginGrace();
         throw new Stop();
+    }
+
+    private void beginGrace() {
+        if (!isUnwinding) {
+            graceEndNanos = System.nanoTime() + GRACE_NANOS;
+            gracePollsLeft = GRACE_POLLS;
+            isUnwinding = true;
+        }
     }
 
     void onCaught(Throwable caught) {
@@ -268,7 +295,7 @@ public final class Attempt {
             }
             count();
         }
-        throwIfStopped();
+        throwIfEnding();
     }
 
     synchronized void enterInitializer() {
@@ -290,6 +317,7 @@ public final class Attempt {
         if (fault == null) {
             fault = found; // first, because the next line may overflow the stack again
         }
+        beginGrace();
         count();
     }
 

@@ -55,7 +55,7 @@ public final class GuardTransformer implements ClassTransformer {
         Set<String> callbacks = callbacks(type);
         for (MethodNode method : type.methods) {
             if (method.instructions.size() > 0) {
-                new GuardedMethod(method).rewrite(method.name.startsWith("lambda$") || callbacks.contains(method.name));
+                new GuardedMethod(method).rewrite(mayBeCalledByJdk(method, callbacks));
             }
         }
         ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
@@ -67,9 +67,15 @@ public final class GuardTransformer implements ClassTransformer {
         }
     }
 
-    /** Returns the names of the methods that a future may call: those of a task, and the targets of method references. */
+    /** The JDK's code, such as a future, may swallow what such a method throws. */
+    private static boolean mayBeCalledByJdk(MethodNode method, Set<String> callbacks) {
+        boolean isPrivate = (method.access & Opcodes.ACC_PRIVATE) != 0;
+        return !method.name.startsWith("<") && (!isPrivate || callbacks.contains(method.name));
+    }
+
+    /** Returns the names of the methods that lambdas and method references in this class refer to. */
     private static Set<String> callbacks(ClassNode type) {
-        Set<String> names = new HashSet<>(type.interfaces.isEmpty() ? Set.of() : Set.of("run", "call"));
+        Set<String> names = new HashSet<>();
         for (MethodNode method : type.methods) {
             for (AbstractInsnNode next : method.instructions) {
                 if (next instanceof InvokeDynamicInsnNode site

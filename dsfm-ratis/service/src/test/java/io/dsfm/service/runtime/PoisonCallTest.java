@@ -91,6 +91,7 @@ final class PoisonCallTest {
             streams -1,            recurses too deeply
             future -1,             recurses too deeply
             reference -1,          recurses too deeply
+            foreign-reference -1,  recurses too deeply
             task -1,               recurses too deeply
             pattern 1000000,       recurses too deeply
             exits,                 tried to exit the JVM
@@ -116,6 +117,21 @@ final class PoisonCallTest {
         assertThat(text(run("hook").reply()))
                 .isEqualTo(text(undisturbed.submit("Run", note("hook")).reply()));
         assertThat(driver.digest()).isEqualTo(undisturbed.digest());
+    }
+
+    @Test
+    void finallyBlocksRunWhenACallIsAbortedOrRepeatedOnADeeperStack() throws IOException {
+        assertThat(run("scoped 200000").abort).isNull();
+        int[] hooks = {0};
+        setHook(() -> {
+            if (++hooks[0] == 2) {
+                driver.machine.abortCall();
+            }
+        });
+        assertThat(run("scoped").abort).isNotNull();
+        removeHook();
+
+        assertThat(text(run("scopes").reply())).endsWith(" 0");
     }
 
     @Test

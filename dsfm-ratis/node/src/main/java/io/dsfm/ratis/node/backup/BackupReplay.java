@@ -133,7 +133,7 @@ final class BackupReplay implements AutoCloseable {
         try {
             mismatch = replica.execute(batch, until.sequence(), outcome -> {
                 limits.onOutcome(outcome, replica);
-                if (outcome.isFallback()) {
+                if (outcome.isFallback() && !replica.isFallbackRecorded()) {
                     fallbacks.add(outcome, replica.fallbackCause());
                 }
             });

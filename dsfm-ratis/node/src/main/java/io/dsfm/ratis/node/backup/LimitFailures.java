@@ -36,11 +36,18 @@ public final class LimitFailures {
     private static Optional<String> exhaustion(Throwable thrown) {
         return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
                 .limit(CAUSES_MAX)
-                .filter(cause -> cause instanceof OutOfMemoryError || cause instanceof StackOverflowError)
+                .filter(cause -> cause instanceof OutOfMemoryError || isOverflow(cause))
                 .findFirst()
                 .map(cause -> cause instanceof OutOfMemoryError
                         ? "this JVM ran out of memory, so retry with more heap (-Xmx in DSFM_JAVA_OPTS)"
                         : "this JVM ran out of stack, so retry with a larger stack (-Xss in DSFM_JAVA_OPTS)");
+    }
+
+    /** Of an overflow in a class initializer, the JVM keeps only the name. */
+    private static boolean isOverflow(Throwable cause) {
+        return cause instanceof StackOverflowError
+                || cause instanceof ExceptionInInitializerError
+                        && String.valueOf(cause.getMessage()).contains("StackOverflowError");
     }
 
     /** Records the outcome that the replica is delivering. */

@@ -174,7 +174,9 @@ final class LimitWatch {
         }
         MachineCall call = watched.call;
         SkipKind skip = gate.skipOf(call);
-        if (skip == SkipKind.FAIL && watched.method != null) {
+        // A failure under the reduced limit must not extend it, or sound calls would keep their method failing for
+        // ever.
+        if (skip == SkipKind.FAIL && watched.method != null && limitNanosOf(watched) != REDUCED_NANOS) {
             failures.add(new Failure(watched.method, watched.inputDigest, nowNanos));
         }
         boolean isPassed = instance.progress().position() >= call.position()
