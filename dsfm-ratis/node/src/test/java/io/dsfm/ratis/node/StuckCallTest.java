@@ -47,6 +47,9 @@ final class StuckCallTest {
     /** Lets the stuck calls return. */
     private final CompletableFuture<Void> gate = new CompletableFuture<>();
 
+    /** Stands for a static lock of the application, which an input that starts with "lock" takes. */
+    private final Object sharedLock = new Object();
+
     private final Queue<Thread> stuck = new ConcurrentLinkedQueue<>();
     private final AtomicInteger closedByStuckThreads = new AtomicInteger();
 
@@ -71,6 +74,11 @@ final class StuckCallTest {
 
         private void await(ByteBuffer bytes) {
             String text = StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
+            if (text.startsWith("lock")) {
+                synchronized (sharedLock) {
+                    await(ByteBuffer.wrap(input(text.substring("lock".length()).strip())));
+                }
+            }
             if (text.startsWith("wait") || text.equals("first waits") && stuck.isEmpty()) {
                 stuck.add(Thread.currentThread());
                 gate.join();
@@ -341,6 +349,22 @@ final class StuckCallTest {
             releaseAbandonedThreads();
             assertThat(count(get(client.submit(input("three"))))).isEqualTo(3);
             assertThat(group.digestsAt(3)).containsOnly(group.digestsAt(3).get(0));
+        }
+    }
+
+    @Test
+    void aNodeStopsIfItsRebuildNeedsALockThatTheSkippedInputStillHolds() throws Exception {
+        try (TestGroup group = group("plain");
+                GroupClient client = group.client()) {
+            get(client.submit(input("lock")));
+            client.submit(input("lock wait"));
+            InstanceFault stall = awaitStuck(group, "n1");
+
+            skip(group, "n1", SkipStep.HOLD_INPUT, stall);
+            skip(group, "n1", SkipStep.SKIP_INPUT, stall);
+
+            assertThatThrownBy(() -> get(group.node("n1").termination())).hasMessageContaining("still holds a lock");
+            gate.complete(null);
         }
     }
 

@@ -3,13 +3,14 @@ package io.dsfm.service.runtime;
 import static io.dsfm.service.runtime.Probe.note;
 
 import example.poison.Bugs;
+import io.dsfm.service.guard.CallGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Prints what a transfer and one turn of a small loop cost. The argument is {@code plain} or {@code transformed}, so that
+ * Prints what a transfer, one turn of a small loop, and the guard around a call cost. The argument is {@code plain} or {@code transformed}, so that
  * each gets a JVM of its own. {@code call-cost.sh} alternates between them.
  */
 final class CallCost {
@@ -26,25 +27,37 @@ final class CallCost {
                 ? Driver.of(Bugs.Sound.class, "heap")
                 : new Driver(GuardedJar.open(Bugs.Sound.class, directory).create());
         byte[] transfer = Driver.encode("Run", note("a transfer"));
-        double transferNanos = medianNanos(() -> {
+        double transferNanos = fastestNanos(() -> {
             for (int i = 0; i < TRANSFERS; i++) {
                 driver.submit(transfer);
             }
         });
-        double loopNanos = medianNanos(() -> driver.query("Read", note("" + TURNS)));
+        double loopNanos = fastestNanos(() -> driver.query("Read", note("" + TURNS)));
+        CallGuard guard = new CallGuard(1 << 20);
+        double guardNanos = fastestNanos(() -> runEmpty(guard));
         System.out.printf(
-                "%-12s transfer %.0f ns, turn of a loop %.2f ns%n",
-                args[0], transferNanos / TRANSFERS, loopNanos / TURNS);
+                "%-12s transfer %.0f ns, turn of a loop %.2f ns, guard of an empty call %.0f ns%n",
+                args[0], transferNanos / TRANSFERS, loopNanos / TURNS, guardNanos / TRANSFERS);
     }
 
-    private static double medianNanos(Runnable round) {
+    private static void runEmpty(CallGuard guard) {
+        try {
+            for (int i = 0; i < TRANSFERS; i++) {
+                guard.run("Run", false, attempt -> attempt, () -> {});
+            }
+        } catch (Throwable e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    /** A busy machine disturbs the fastest round least. */
+    private static double fastestNanos(Runnable round) {
         long[] nanos = new long[ROUNDS];
         for (int i = 0; i < ROUNDS; i++) {
             long startNanos = System.nanoTime();
             round.run();
             nanos[i] = System.nanoTime() - startNanos;
         }
-        Arrays.sort(nanos);
-        return (double) nanos[ROUNDS / 2];
+        return (double) Arrays.stream(nanos).min().orElseThrow();
     }
 }

@@ -122,12 +122,7 @@ final class PoisonCallTest {
     @Test
     void finallyBlocksRunWhenACallIsAbortedOrRepeatedOnADeeperStack() throws IOException {
         assertThat(run("scoped 200000").abort).isNull();
-        int[] hooks = {0};
-        setHook(() -> {
-            if (++hooks[0] == 2) {
-                driver.machine.abortCall();
-            }
-        });
+        abortAtHook();
         assertThat(run("scoped").abort).isNotNull();
         removeHook();
 

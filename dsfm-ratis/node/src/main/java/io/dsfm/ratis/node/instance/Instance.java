@@ -73,6 +73,7 @@ public final class Instance implements Runnable {
     private final Rebuilder rebuilder;
     private final ThreadFactory threads;
     private final CallGate gate;
+    private final AbandonedThreads abandoned = new AbandonedThreads();
     // Both set by start(), before the thread runs.
     private LeadLimit leadLimit;
     private InstanceListener listener;
@@ -139,7 +140,7 @@ public final class Instance implements Runnable {
         if (thread.getState() == Thread.State.NEW) {
             store.dispose(); // the node failed to start
         }
-        boolean isFutile = state() == InstanceState.RESTORING || Fault.isExiting(thread);
+        boolean isFutile = state() == InstanceState.RESTORING || Fault.isExiting(thread) || abandoned.block(thread);
         thread.join(isFutile ? STOP_RESTORE_MILLIS : STOP_MILLIS);
         if (thread.isAlive()) {
             LOG.warn("instance did not stop in time, abandoning its thread: instance={}", this);
@@ -281,15 +282,27 @@ public final class Instance implements Runnable {
         } else if (old.tryAbandon(sample)) {
             onAbandoned.run();
             old.thread.interrupt();
+            abandoned.add(old.thread);
             calls = new CallMarker(threads.newThread(() -> run(() -> takeOver(sample.call()))), gate);
             calls.thread.start();
         }
     }
 
-    private void takeOver(MachineCall abandoned) {
+    /** Stops the node if the instance waits for an abandoned thread, because only the end of the process frees that lock. */
+    void requireNotBlocked() {
+        Thread thread = calls.thread;
+        if (abandoned.block(thread)) {
+            fatal.onFatal(
+                    "an abandoned call still holds a lock that the instance needs; restart the process: instance="
+                            + this,
+                    Fault.stackOf(thread));
+        }
+    }
+
+    private void takeOver(MachineCall left) {
         isBusyWithTask = false;
-        boolean isWrong = quarantine.isFoundWrong() && !abandoned.isSkippable();
-        fail(QuarantineReason.ABANDONED, isWrong ? abandoned.index() : Quarantine.SOUND);
+        boolean isWrong = quarantine.isFoundWrong() && !left.isSkippable();
+        fail(QuarantineReason.ABANDONED, isWrong ? left.index() : Quarantine.SOUND);
         store.forgetLatest();
         replica = store.create(); // for the tasks that run before the rebuild
     }

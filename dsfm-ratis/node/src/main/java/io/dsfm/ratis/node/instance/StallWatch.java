@@ -25,7 +25,7 @@ public final class StallWatch {
     /** A longer gap between ticks is a pause of the whole process, and does not count against the call. */
     private static final long TICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** An aborted call normally ends long before this. */
+    /** An aborted call normally ends, and a lock is normally released, long before this. */
     private static final long RUNAWAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long NOT_ABORTED = -1;
@@ -126,6 +126,9 @@ public final class StallWatch {
 
     private void onRunning(CallMarker.Sample sample) {
         MachineCall call = sample.call();
+        if (watchedNanos >= RUNAWAY_NANOS) {
+            instance.requireNotBlocked();
+        }
         if (call.kind() == MachineCall.Kind.QUERY) {
             queries.onRunning(sample, watchedNanos);
         } else if (sample.marker().isFailing() && call.isSkippable()) {
@@ -151,7 +154,8 @@ public final class StallWatch {
     private void end(CallMarker.Sample sample) {
         if (canAbort(sample.call())) {
             abort(sample);
-            if (watchedNanos - abortedNanos < ABORT_NANOS) {
+            // A call that has had little time has little to undo.
+            if (watchedNanos - abortedNanos < Math.min(ABORT_NANOS, Math.max(RUNAWAY_NANOS, abortedNanos))) {
                 return;
             }
         }

@@ -56,9 +56,10 @@ record Queries(
                         throw new RefusedException(RefusalReason.FAILED, ban);
                     }
                     requireHealthy(asked, replica);
-                    asked.onQuery(new RunningQuery(
-                            QueryBans.digestOf(asked, query), () -> bans.onAbandoned(asked, query, () -> false)));
+                    long digest = QueryBans.digestOf(asked, query);
+                    asked.onQuery(new RunningQuery(digest, () -> bans.onAbandoned(asked, query, () -> false)));
                     byte[] answer = reader.apply(asked, replica);
+                    bans.onAnswered(digest);
                     long index = replica.lastIndex();
                     BooleanSupplier isDecided = asked.outcomes().fallbacks().decided();
                     releaseCycle.execute(() -> held.onAnswer(begun, index, isDecided, answer));
@@ -73,6 +74,9 @@ record Queries(
                                 hasOtherVariant ? RefusalReason.BUSY : RefusalReason.FAILED, abandoned.getMessage());
                         releaseCycle.execute(() -> held.onFailed(begun, refused));
                     } else if (failure != null) {
+                        if (failure instanceof MachineLostException) {
+                            bans.onLost(asked, query);
+                        }
                         // A retry goes to another instance.
                         Throwable reported = failure instanceof MachineLostException
                                 ? new RefusedException(RefusalReason.BUSY, "the queried instance was lost: " + asked)

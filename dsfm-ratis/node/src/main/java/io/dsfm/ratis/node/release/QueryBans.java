@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,9 @@ public final class QueryBans {
     /** The queries that this node has abandoned, and whether each still occupies a thread. */
     private final Map<Ban, BooleanSupplier> own = new ConcurrentHashMap<>();
 
+    /** The last query during which a host process was lost. */
+    private final AtomicLong lastLost = new AtomicLong();
+
     private final LongSupplier nanoClock;
 
     /** The digests of a query and of its type. Both include the variant and its version. */
@@ -44,6 +48,21 @@ public final class QueryBans {
         Ban ban = of(instance, query);
         renew(ban);
         own.put(ban, isRunning);
+    }
+
+    /** Bans a query that has lost a host process twice in a row. Once, the process may just have been killed. */
+    void onLost(Instance instance, byte[] query) {
+        long digest = digestOf(instance, query);
+        if (lastLost.getAndSet(digest) == digest) {
+            onAbandoned(instance, query, () -> false);
+        }
+    }
+
+    /** Forgets a loss during a query that has been answered since. */
+    void onAnswered(long queryDigest) {
+        if (lastLost.get() == queryDigest) {
+            lastLost.set(0);
+        }
     }
 
     /** Bans a query in which this node's previous process has crashed. Its type is no longer known. */
