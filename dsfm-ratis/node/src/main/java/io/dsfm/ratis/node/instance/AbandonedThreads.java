@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.thread.Fatal;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.util.List;
@@ -14,10 +15,25 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class AbandonedThreads {
 
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
+    private final Fatal fatal;
+
+    AbandonedThreads(Fatal fatal) {
+        this.fatal = fatal;
+    }
 
     void add(Thread thread) {
         threads.removeIf(earlier -> !earlier.isAlive());
         threads.add(thread);
+    }
+
+    /** Stops the node if an instance's thread waits for one of these, because only the end of the process frees that lock. */
+    void requireNotBlocking(Instance instance, Thread thread) {
+        if (block(thread)) {
+            fatal.onFatal(
+                    "an abandoned call still holds a lock that the instance needs; restart the process: instance="
+                            + instance,
+                    Fault.stackOf(thread));
+        }
     }
 
     /** Whether a thread waits for a lock that one of these holds. */

@@ -73,7 +73,7 @@ public final class Instance implements Runnable {
     private final Rebuilder rebuilder;
     private final ThreadFactory threads;
     private final CallGate gate;
-    private final AbandonedThreads abandoned = new AbandonedThreads();
+    final AbandonedThreads abandoned;
     // Both set by start(), before the thread runs.
     private LeadLimit leadLimit;
     private InstanceListener listener;
@@ -116,6 +116,7 @@ public final class Instance implements Runnable {
         this.feed = feed;
         this.wake = wake;
         this.fatal = fatal;
+        this.abandoned = new AbandonedThreads(fatal);
         this.replacement = new ProcessReplacement(store, feed, this::signal, profile.label());
         this.rebuilder = new Rebuilder(store, feed, quarantine, replacement);
         this.replica = store.create();
@@ -285,17 +286,6 @@ public final class Instance implements Runnable {
             abandoned.add(old.thread);
             calls = new CallMarker(threads.newThread(() -> run(() -> takeOver(sample.call()))), gate);
             calls.thread.start();
-        }
-    }
-
-    /** Stops the node if the instance waits for an abandoned thread, because only the end of the process frees that lock. */
-    void requireNotBlocked() {
-        Thread thread = calls.thread;
-        if (abandoned.block(thread)) {
-            fatal.onFatal(
-                    "an abandoned call still holds a lock that the instance needs; restart the process: instance="
-                            + this,
-                    Fault.stackOf(thread));
         }
     }
 

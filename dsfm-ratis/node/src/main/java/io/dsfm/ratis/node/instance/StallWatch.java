@@ -127,7 +127,7 @@ public final class StallWatch {
     private void onRunning(CallMarker.Sample sample) {
         MachineCall call = sample.call();
         if (watchedNanos >= RUNAWAY_NANOS) {
-            instance.requireNotBlocked();
+            instance.abandoned.requireNotBlocking(instance, sample.marker().thread);
         }
         if (call.kind() == MachineCall.Kind.QUERY) {
             queries.onRunning(sample, watchedNanos);
