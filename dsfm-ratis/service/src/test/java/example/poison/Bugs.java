@@ -157,8 +157,14 @@ public class Bugs {
                         return 0;
                     }
                 }
-                case "large-arrays" -> kept.add(new byte[1 << 20]);
-                case "links" -> link = new Link(i, link);
+                case "large-arrays" -> {
+                    kept.add(new byte[1 << 20]);
+                    hookNowAndThen(i << 20, 1 << 20);
+                }
+                case "links" -> {
+                    link = new Link(i, link);
+                    hookNowAndThen(i * 24, 24);
+                }
                 default -> throw new IllegalArgumentException(bug);
             }
         }
@@ -299,9 +305,17 @@ public class Bugs {
         return rows;
     }
 
+    /** Calls the hook once per 4 MiB that a loop allocates. */
+    private static void hookNowAndThen(long bytes, long bytesPerTurn) {
+        if (bytes % (4 << 20) < bytesPerTurn) {
+            hook();
+        }
+    }
+
     private static long makeGarbage(int arrayBytes) {
         for (long bytes = 0; bytes < 600L << 20; bytes += arrayBytes) {
             garbage = new byte[arrayBytes];
+            hookNowAndThen(bytes, arrayBytes);
         }
         return 0;
     }
