@@ -28,6 +28,9 @@ public final class QueryBans {
 
     static final long BAN_NANOS = TimeUnit.MINUTES.toNanos(10);
 
+    /** A node that has just started has no links yet, so it repeats the ban of a fatal query for this long. */
+    static final long ANNOUNCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final Map<Ban, Long> renewedNanos = new ConcurrentHashMap<>();
     /** The queries that this node has abandoned, and whether each still occupies a thread. */
     private final Map<Ban, BooleanSupplier> own = new ConcurrentHashMap<>();
@@ -68,8 +71,9 @@ public final class QueryBans {
     /** Bans a query in which this node's previous process has crashed. Its type is no longer known. */
     public void onCrashed(long queryDigest) {
         Ban ban = new Ban(queryDigest, 0);
+        long untilNanos = nanoClock.getAsLong() + ANNOUNCE_NANOS;
         renew(ban);
-        own.put(ban, () -> false);
+        own.put(ban, () -> nanoClock.getAsLong() - untilNanos < 0);
     }
 
     /** Starts or extends a ban. */
