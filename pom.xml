@@ -34,22 +34,22 @@
         <module>dsfm-statemachine-api</module>
         <module>dsfm-ratis/client</module>
         <module>dsfm-ratis/service</module>
-        <module>dsfm-ratis/service-disk</module>
+        <module>dsfm-ratis/connectors/service-disk</module>
         <module>dsfm-ratis/node</module>
         <module>dsfm-ratis/api-port</module>
         <module>dsfm-ratis/cli</module>
-        <module>dsfm-ratis/export</module>
-        <module>dsfm-ratis/export-kafka</module>
-        <module>dsfm-ratis/export-command</module>
-        <module>dsfm-ratis/archive-s3</module>
-        <module>dsfm-ratis/shaded</module>
-        <module>dsfm-ratis/bench</module>
-        <module>dsfm-ratis</module>
-        <module>dsfm-ratis/bom</module>
+        <module>dsfm-ratis/connectors/export</module>
+        <module>dsfm-ratis/connectors/export-kafka</module>
+        <module>dsfm-ratis/connectors/export-command</module>
+        <module>dsfm-ratis/connectors/archive-s3</module>
+        <module>dsfm-ratis/dist/shaded</module>
+        <module>dsfm-ratis/lab/bench</module>
+        <module>dsfm-ratis/dist/dsfm-ratis</module>
+        <module>dsfm-ratis/dist/bom</module>
         <module>sample-matching-engine</module>
-        <module>dsfm-ratis/demo</module>
-        <module>dsfm-ratis/package</module>
-        <module>dsfm-ratis/system-tests</module>
+        <module>dsfm-ratis/lab/demo</module>
+        <module>dsfm-ratis/dist/package</module>
+        <module>dsfm-ratis/lab/system-tests</module>
         <module>maelstrom</module>
     </modules>
 
@@ -985,9 +985,9 @@
             <!-- Adds the tests tagged slow and the integration tests (*IT). -->
             <id>system</id>
             <modules>
-                <module>dsfm-ratis/bench/ledger</module>
-                <module>dsfm-ratis/bench/peers</module>
-                <module>dsfm-ratis/export-tests</module>
+                <module>dsfm-ratis/lab/bench/ledger</module>
+                <module>dsfm-ratis/lab/bench/peers</module>
+                <module>dsfm-ratis/lab/export-tests</module>
             </modules>
             <properties>
                 <test.archive.skip>${skipITs}</test.archive.skip>
@@ -1025,14 +1025,14 @@
             <!-- Adds the ledger benchmark. -->
             <id>ledger</id>
             <modules>
-                <module>dsfm-ratis/bench/ledger</module>
+                <module>dsfm-ratis/lab/bench/ledger</module>
             </modules>
         </profile>
         <profile>
             <!-- Adds the peer benchmark, and downloads the systems that it compares. -->
             <id>peers</id>
             <modules>
-                <module>dsfm-ratis/bench/peers</module>
+                <module>dsfm-ratis/lab/bench/peers</module>
             </modules>
         </profile>
         <profile>

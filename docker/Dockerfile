@@ -9,9 +9,9 @@ COPY . .
 # The distribution archive contains everything except Java. The health check gets its mode here, because the clone's
 # depends on the umask.
 RUN --mount=type=cache,target=/root/.m2 \
-    mvn -q -B -ntp -Dquick -pl dsfm-ratis/package -am package \
+    mvn -q -B -ntp -Dquick -pl dsfm-ratis/dist/package -am package \
     && mkdir /dsfm \
-    && tar xzf dsfm-ratis/package/target/dsfm-*.tar.gz --strip-components=1 -C /dsfm \
+    && tar xzf dsfm-ratis/dist/package/target/dsfm-*.tar.gz --strip-components=1 -C /dsfm \
     && install -m 755 docker/health /dsfm-health
 
 FROM ${RUNTIME_IMAGE}

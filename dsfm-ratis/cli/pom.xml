@@ -143,7 +143,7 @@
             </testResource>
             <!-- The log configuration shared by the tests of all modules. -->
             <testResource>
-                <directory>../src/test/resources</directory>
+                <directory>../client/src/test/resources</directory>
             </testResource>
         </testResources>
         <plugins>
@@ -165,11 +165,11 @@
                                     <includes>
                                         <include>pom.xml</include>
                                         <include>dsfm-ratis/client/pom.xml</include>
-                                        <include>dsfm-ratis/export/pom.xml</include>
+                                        <include>dsfm-ratis/connectors/export/pom.xml</include>
                                         <include>dsfm-ratis/service/pom.xml</include>
-                                        <include>dsfm-ratis/service-disk/pom.xml</include>
-                                        <include>dsfm-ratis/shaded/pom.xml</include>
-                                        <include>dsfm-ratis/shaded/client/pom.xml</include>
+                                        <include>dsfm-ratis/connectors/service-disk/pom.xml</include>
+                                        <include>dsfm-ratis/dist/shaded/pom.xml</include>
+                                        <include>dsfm-ratis/dist/shaded/client/pom.xml</include>
                                     </includes>
                                 </resource>
                             </resources>
@@ -262,7 +262,7 @@
                             <doctitle>DSFM ${project.version}</doctitle>
                             <windowtitle>DSFM ${project.version}</windowtitle>
                             <sourcepath>
-                                ../../dsfm-statemachine-api/src/main/java;../client/src/main/java;../service/src/main/java;../export/src/main/java
+                                ../../dsfm-statemachine-api/src/main/java;../client/src/main/java;../service/src/main/java;../connectors/export/src/main/java
                             </sourcepath>
                             <excludePackageNames>io.dsfm.service.guard:io.dsfm.service.runtime:io.dsfm.service.schema:io.dsfm.service.store:io.dsfm.service.text:io.dsfm.service.wire</excludePackageNames>
                             <use>false</use>

@@ -98,15 +98,6 @@
     </dependencies>
 
     <build>
-        <testResources>
-            <testResource>
-                <directory>src/test/resources</directory>
-            </testResource>
-            <!-- The log configuration shared by the tests of all modules. -->
-            <testResource>
-                <directory>../src/test/resources</directory>
-            </testResource>
-        </testResources>
         <plugins>
             <plugin>
                 <groupId>io.github.ascopes</groupId>

@@ -157,7 +157,7 @@
             </testResource>
             <!-- The log configuration shared by the tests of all modules. -->
             <testResource>
-                <directory>../src/test/resources</directory>
+                <directory>../client/src/test/resources</directory>
             </testResource>
         </testResources>
         <plugins>

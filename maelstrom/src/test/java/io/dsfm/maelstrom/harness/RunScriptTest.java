@@ -54,7 +54,7 @@ final class RunScriptTest {
                 "dsfm-ratis/node",
                 "dsfm-ratis/api-port",
                 "dsfm-ratis/cli",
-                "dsfm-ratis/bench",
+                "dsfm-ratis/lab/bench",
                 "maelstrom")) {
             Files.createDirectories(home.resolve("home/" + folder + "/src/main"));
             Files.createFile(home.resolve("home/" + folder + "/pom.xml"));

@@ -48,12 +48,12 @@ final class ProjectRepository {
         if (sample.isService()) {
             poms.put("dsfm-parent", OwnArtifacts.pom(""));
             add("dsfm-service", "dsfm-ratis/service/", "io/dsfm/service/Rejection.class");
-            add("dsfm-service-disk", "dsfm-ratis/service-disk/", "io/dsfm/service/disk/DiskEngine.class");
-            add("dsfm-export", "dsfm-ratis/export/", "io/dsfm/export/Exporter.class");
+            add("dsfm-service-disk", "dsfm-ratis/connectors/service-disk/", "io/dsfm/service/disk/DiskEngine.class");
+            add("dsfm-export", "dsfm-ratis/connectors/export/", "io/dsfm/export/Exporter.class");
             if (OwnArtifacts.isShaded()) {
-                poms.put("dsfm-shaded-parent", OwnArtifacts.pom("dsfm-ratis/shaded/"));
+                poms.put("dsfm-shaded-parent", OwnArtifacts.pom("dsfm-ratis/dist/shaded/"));
             }
-            String module = OwnArtifacts.isShaded() ? "dsfm-ratis/shaded/client/" : "dsfm-ratis/client/";
+            String module = OwnArtifacts.isShaded() ? "dsfm-ratis/dist/shaded/client/" : "dsfm-ratis/client/";
             add(client(), module, "io/dsfm/ratis/client/GroupClient.class");
         }
     }

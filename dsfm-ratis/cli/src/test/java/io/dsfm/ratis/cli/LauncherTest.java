@@ -32,19 +32,19 @@ final class LauncherTest {
             "dsfm-statemachine-api",
             "dsfm-ratis/client",
             "dsfm-ratis/service",
-            "dsfm-ratis/service-disk",
+            "dsfm-ratis/connectors/service-disk",
             "dsfm-ratis/node",
             "dsfm-ratis/api-port",
             "dsfm-ratis/cli",
-            "dsfm-ratis/export",
-            "dsfm-ratis/export-kafka",
-            "dsfm-ratis/archive-s3",
-            "dsfm-ratis/export-command",
-            "dsfm-ratis/bench",
-            "dsfm-ratis/demo",
-            "dsfm-ratis/package",
+            "dsfm-ratis/connectors/export",
+            "dsfm-ratis/connectors/export-kafka",
+            "dsfm-ratis/connectors/archive-s3",
+            "dsfm-ratis/connectors/export-command",
+            "dsfm-ratis/lab/bench",
+            "dsfm-ratis/lab/demo",
+            "dsfm-ratis/dist/package",
             "sample-matching-engine");
-    private static final String LIB = "dsfm-ratis/package/target/lib";
+    private static final String LIB = "dsfm-ratis/dist/package/target/lib";
     private static final Path LAUNCHER = Path.of("../../dsfm");
     private static final Path BUILD = Path.of("../../.mvn/build");
 

@@ -21,7 +21,7 @@ final class PagesTest {
 
     private static final Path HOME = Path.of("../..");
     /** Its links are relative to the root of the archive, which has the repository's layout. */
-    private static final Path ARCHIVE_README = HOME.resolve("dsfm-ratis/package/src/assembly/README.md");
+    private static final Path ARCHIVE_README = HOME.resolve("dsfm-ratis/dist/package/src/assembly/README.md");
 
     private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```$");
     private static final Pattern CODE = Pattern.compile("(?ms)^```.*?^```$|^    .*?$|`[^`\\n]*`");

@@ -1,0 +1,118 @@
+package io.dsfm.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.dsfm.system.Workspace.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Upgrades the nodes of a ledger service from an earlier version to this build, under a {@link KeyedLoad}. In both mixed
+ * groups, an old and a new node each lead, and the leader is killed.
+ *
+ * <p>The earlier version is built from the Git history, so it has its own launcher and libraries. The service's jar keeps
+ * that version's service library throughout, as a user's jar would.
+ */
+@Timeout(900)
+final class ServiceRollingUpgradeIT {
+
+    private static final String REPOSITORY = Path.of("../../..").toAbsolutePath().toString();
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = "5e7dcb03")
+    void keepsEveryTransferAndKeyThroughAnUpgradeFrom(String commit) throws Exception {
+        Path earlier = build(commit);
+        Path current = LedgerProject.install(directory.resolve("current"));
+        Path serviceLibrary = Workspace.jars(earlier.resolve("dsfm-ratis/package/target/lib/api"), "dsfm-service-\\d.*")
+                .get(0);
+        LedgerJars jars = new LedgerJars(directory.resolve("build"), LedgerProject.PACKAGE, earlier, serviceLibrary);
+        try (LedgerProject project = new LedgerProject(directory, earlier, jars)) {
+            for (int node : LedgerProject.NODES) {
+                project.start(node, earlier);
+            }
+            project.awaitServing();
+            TransferBook book = new TransferBook(project);
+            try (KeyedLoad load = new KeyedLoad(project, book)) {
+                load.awaitProgress();
+                for (int node : LedgerProject.NODES) {
+                    project.snapshot(node); // the earlier version stores keys both in a snapshot and in the log
+                }
+                lead(project, load, 1);
+
+                project.stop(1);
+                restart(project, load, 1, current);
+                lead(project, load, 1);
+                project.kill(1); // two old nodes take over from a new one
+                restart(project, load, 1, current);
+                lead(project, load, 2);
+
+                project.kill(2); // the election needs an old and a new node, and the new version recovers the old log
+                restart(project, load, 2, current);
+                lead(project, load, 2);
+                project.kill(2);
+                restart(project, load, 2, current);
+                lead(project, load, 3);
+
+                project.stop(3);
+                restart(project, load, 3, current);
+                lead(project, load, 3);
+                load.finish();
+            }
+            book.audit();
+            assertIdsJumpAfterARestore(project, current);
+        }
+    }
+
+    private static void assertIdsJumpAfterARestore(LedgerProject project, Path home) throws Exception {
+        String dsfm = "DSFM_HOME='" + home + "' ./dsfm ";
+        project.shell(dsfm + "backup b --deadline 2m --config n1.yaml").finish();
+        project.close();
+        project.shell("rm -r data; sed -i 's/^group:.*/group: restored/' n?.yaml")
+                .finish();
+        for (int node : List.of(1, 2)) {
+            project.shell(dsfm + "restore b --config n" + node + ".yaml").finish();
+            project.start(node, home);
+        }
+        String later = "TransferLater '{\"transfer\": {\"from\": 1, \"to\": 2, \"cents\": 1}, \"seconds\": 9}'";
+        assertThat(project.shell(dsfm + "submit --deadline 2m --config n1.yaml " + later)
+                        .finish())
+                .containsPattern("timer\\D+\\d{16}");
+    }
+
+    private static void lead(LedgerProject project, KeyedLoad load, int node) throws Exception {
+        project.transferLeadership(node);
+        load.awaitProgress();
+    }
+
+    /** Requires that the other two nodes serve on their own, and then starts this one. */
+    private static void restart(LedgerProject project, KeyedLoad load, int node, Path home) throws Exception {
+        load.awaitProgress();
+        project.start(node, home);
+        project.awaitServing();
+    }
+
+    /** Returns a built checkout of a commit. */
+    private Path build(String commit) throws IOException, InterruptedException {
+        Workspace checkout = new Workspace(Files.createDirectories(directory.resolve(commit)));
+        try (Program git = checkout.start(Map.of(), "bash", "-c", "git -C \"$0\" cat-file -e $1", REPOSITORY, commit)) {
+            assumeTrue(git.process().waitFor() == 0, "no commit " + commit + " here; this test needs a full Git clone");
+        }
+        String script = "git -C \"$0\" archive $1 | tar -x; ./dsfm --version"; // the launcher builds on first use
+        try (Program build = checkout.start(Map.of(), "bash", "-eo", "pipefail", "-c", script, REPOSITORY, commit)) {
+            int exitCode = build.process().waitFor();
+            assertThat(exitCode).as(build.output()).isZero();
+        }
+        return checkout.directory();
+    }
+}

@@ -1,0 +1,111 @@
+package io.dsfm.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.client.ClientOptions;
+import io.dsfm.ratis.client.GroupClient;
+import io.dsfm.ratis.client.Result;
+import io.dsfm.ratis.client.TableView;
+import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.service.wire.Envelope;
+import io.dsfm.system.Workspace.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code dsfm table} on the sample ledger, which runs in a process of its own. */
+@Timeout(600)
+final class TableCommandIT {
+    /** More than one page. */
+    private static final int ROWS = 2_100;
+
+    private final String address = "127.0.0.1:" + Workspace.freePort();
+    private final String online = " --deadline 2m --nodes " + address;
+    private Workspace workspace;
+
+    @Test
+    void aRunningGroupABackupAndADirectoryShowTheSameRows(@TempDir Path directory) throws Exception {
+        workspace = new Workspace(directory);
+        Files.createSymbolicLink(directory.resolve("lib"), Workspace.LIB);
+        Files.copy(Path.of("../../../dsfm"), directory.resolve("dsfm"), StandardCopyOption.COPY_ATTRIBUTES);
+        Path jar = new LedgerJars(directory.resolve("build")).first();
+        workspace.write("n1.yaml", """
+                group: ledger
+                node: n1
+                data-directory: data
+                application: ledger
+                variants: [{variant: heap, jar: '%s', process: {}}]
+                members: [{node: n1, raft-address: '127.0.0.1:%d', client-address: '%s'}]
+                """.formatted(jar, Workspace.freePort(), address));
+
+        try (Program node = dsfm("node --no-warm-up --config n1.yaml")) {
+            try (GroupClient client = GroupClient.connect(ClientOptions.builder(address)
+                    .deadline(Duration.ofMinutes(2))
+                    .build())) {
+                List<CompletableFuture<Result>> sent = new ArrayList<>();
+                for (int id = 1; id <= ROWS; id++) {
+                    sent.add(client.submit(LedgerLoad.request("Open", id, 100)));
+                    // TransferLater {"transfer": {"from": 1, "to": 2, "cents": 3}, "seconds": 16383}
+                    sent.add(client.submit(
+                            new Envelope("TransferLater", HexFormat.of().parseHex("0a0608011002180310ff7f")).encode()));
+                }
+                sent.forEach(CompletableFuture::join);
+                try (TableView view = TableView.open(client)) {
+                    dsfm("snapshot" + online).finish();
+                    Result later = client.submit(LedgerLoad.request("Open", ROWS + 1, 7))
+                            .get();
+
+                    assertThat(later.sequence()).isEqualTo(view.sequence() + 1);
+                    assertThat(view.rows("accounts")).hasSize(ROWS);
+                    assertThat(view.tables().get(0).getSizeBytes()).isGreaterThan(ROWS * 8L);
+                }
+            }
+            runTogether(
+                    "table dump accounts >rows" + online, "table timers --json >timers" + online, "backup b" + online);
+            node.process().destroy();
+            node.finish();
+        }
+
+        String dump = Files.readString(directory.resolve("rows"));
+        String timers = Files.readString(directory.resolve("timers"));
+        assertThat(dump).hasLineCount(ROWS + 1).endsWith("{\"key\": 2101, \"row\": {\"id\": 2101, \"cents\": 7}}\n");
+        assertThat(timers).hasLineCount(ROWS).contains("\"id\": 2100", "ledger.TransferRequest\", \"from\": 1");
+        runTogether("table dump accounts --from b >rows", "table timers --json --from data >timers");
+        assertThat(directory.resolve("rows")).hasContent(dump);
+        assertThat(directory.resolve("timers")).hasContent(timers);
+
+        // Only the snapshot and its catalog are left.
+        FileTree.delete(directory.resolve("data/jars"));
+        Files.deleteIfExists(directory.resolve("data/versions"));
+        assertThat(dsfm("table dump accounts --format csv --from data").finish())
+                .contains("key,id,cents", "2100,2100,100", "at sequence 4200 lack later inputs in the log (1)");
+    }
+
+    private void runTogether(String... commands) throws Exception {
+        List<Program> programs = new ArrayList<>();
+        for (String command : commands) {
+            programs.add(dsfm(command));
+        }
+        for (Program program : programs) {
+            program.finish();
+        }
+    }
+
+    private Program dsfm(String arguments) throws IOException {
+        return workspace.start(
+                Map.of("DSFM_CACHE", "off", "DSFM_JAVA_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"),
+                "bash",
+                "-c",
+                "exec ./dsfm " + arguments);
+    }
+}
