@@ -6,7 +6,7 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.ratis.wire.LocalTransport;
 import java.time.Duration;
 import java.util.List;

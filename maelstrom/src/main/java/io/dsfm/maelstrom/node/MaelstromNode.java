@@ -10,7 +10,7 @@ import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.node.NodeFailedException;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.dsfm.maelstrom.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.dsfm.maelstrom.protocol.Message;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

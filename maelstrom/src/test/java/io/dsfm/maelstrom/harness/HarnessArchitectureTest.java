@@ -51,5 +51,5 @@ final class HarnessArchitectureTest {
                             "io.dsfm.statemachine..",
                             "io.dsfm.maelstrom.node..",
                             "io.dsfm.maelstrom.workload..")
-                    .and(resideOutsideOfPackages("io.dsfm.ratis.harness..", "io.dsfm.ratis.process")));
+                    .and(resideOutsideOfPackages("io.dsfm.ratis.harness..", "io.dsfm.ratis.support.process")));
 }

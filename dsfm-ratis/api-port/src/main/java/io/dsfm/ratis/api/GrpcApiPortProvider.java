@@ -1,16 +1,16 @@
 package io.dsfm.ratis.api;
 
 import com.google.protobuf.Descriptors.MethodDescriptor;
-import io.dsfm.ratis.access.CallerPolicy;
-import io.dsfm.ratis.access.TokenVerifier;
 import io.dsfm.ratis.api.method.TableJson;
 import io.dsfm.ratis.api.token.JwtVerifier;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.Tokens;
-import io.dsfm.ratis.node.api.ApiHost;
-import io.dsfm.ratis.node.api.ApiPort;
-import io.dsfm.ratis.node.api.ApiPortProvider;
-import io.dsfm.ratis.node.api.TableFormat;
+import io.dsfm.ratis.network.access.CallerPolicy;
+import io.dsfm.ratis.network.access.TokenVerifier;
+import io.dsfm.ratis.network.api.ApiHost;
+import io.dsfm.ratis.network.api.ApiPort;
+import io.dsfm.ratis.network.api.ApiPortProvider;
+import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonText;

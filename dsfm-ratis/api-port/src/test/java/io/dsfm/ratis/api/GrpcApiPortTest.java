@@ -13,7 +13,7 @@ import io.dsfm.ratis.api.transport.Listener;
 import io.dsfm.ratis.api.v1.SubscribeRequest;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.api.ApiPort;
+import io.dsfm.ratis.network.api.ApiPort;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.service.fixture.GetAccountRequest;
 import io.dsfm.service.fixture.OpenRequest;

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.api;
 
 import com.codahale.metrics.MetricRegistry;
-import io.dsfm.ratis.access.CallerPolicy;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.Right;
-import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.network.access.CallerPolicy;
+import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.ratis.tls.NodeTls;
 import java.util.List;

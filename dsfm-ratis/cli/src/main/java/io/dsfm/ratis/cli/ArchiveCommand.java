@@ -1,7 +1,7 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.http.HttpPort;
-import io.dsfm.ratis.node.backup.archive.Archive;
+import io.dsfm.ratis.network.http.HttpPort;
+import io.dsfm.ratis.stored.archive.Archive;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.dsfm.ratis.proto.ArchivePosition;
 import io.dsfm.ratis.proto.BackupRequest;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.dsfm.ratis.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import de.siegmar.fastcsv.writer.CsvWriter;
-import io.dsfm.ratis.node.api.TableFormat;
+import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TableInfo;
 import java.io.IOException;
 import java.io.Writer;

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.cli;
 
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.application.jar.Fingerprint;
+import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.cli.DifferencesText.Found;
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.jar.Fingerprint;
-import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.proto.DeployAction;
 import io.dsfm.ratis.proto.DeployReply;
 import io.dsfm.ratis.proto.DeployRequest;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.cli;
 
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
-import io.dsfm.ratis.directory.FileTree;
-import io.dsfm.ratis.node.api.ApiPorts;
+import io.dsfm.ratis.network.api.ApiPorts;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

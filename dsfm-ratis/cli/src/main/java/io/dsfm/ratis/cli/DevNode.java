@@ -1,15 +1,15 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.application.jar.ApplicationClassPath;
+import io.dsfm.ratis.application.jar.VariantJar;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
-import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.embedded.EmbeddedNode;
-import io.dsfm.ratis.jar.ApplicationClassPath;
-import io.dsfm.ratis.jar.VariantJar;
-import io.dsfm.ratis.jar.Variants;
-import io.dsfm.ratis.replay.CarryOver;
+import io.dsfm.ratis.stored.replay.CarryOver;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.net.URLClassLoader;

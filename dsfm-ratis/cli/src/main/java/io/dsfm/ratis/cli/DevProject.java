@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

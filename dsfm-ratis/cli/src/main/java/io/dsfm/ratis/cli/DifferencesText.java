@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.node.upgrade.version.OutputText;
+import io.dsfm.ratis.application.version.OutputText;
 import io.dsfm.ratis.proto.DifferenceKind;
 import io.dsfm.ratis.proto.DifferenceSample;
 import io.dsfm.ratis.proto.Differences;

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.application.host.JvmFlags;
+import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.host.JvmFlags;
-import io.dsfm.ratis.jar.ApplicationClassPath;
-import io.dsfm.ratis.node.backup.RestorePoint;
+import io.dsfm.ratis.stored.backup.RestorePoint;
 import io.dsfm.ratis.wire.AddressCache;
 import java.io.InputStream;
 import java.nio.file.InvalidPathException;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.cli.GroupHistory.Answer;
 import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.node.api.ApiPorts;
+import io.dsfm.ratis.network.api.ApiPorts;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionSpan;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.util.concurrent.TimeUnit;

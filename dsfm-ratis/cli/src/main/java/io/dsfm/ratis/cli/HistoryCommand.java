@@ -1,11 +1,11 @@
 package io.dsfm.ratis.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.dsfm.ratis.application.jar.Machines;
 import io.dsfm.ratis.config.EncodedText;
 import io.dsfm.ratis.core.Outcome;
-import io.dsfm.ratis.node.tables.LiveRows;
-import io.dsfm.ratis.node.upgrade.version.Machines;
-import io.dsfm.ratis.replay.ReplayedInput;
+import io.dsfm.ratis.stored.replay.ReplayedInput;
+import io.dsfm.ratis.stored.tables.LiveRows;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.Arrays;

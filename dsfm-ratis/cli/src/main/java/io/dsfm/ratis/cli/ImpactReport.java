@@ -6,7 +6,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.dsfm.ratis.replay.Fork.IdNotes;
+import io.dsfm.ratis.stored.impact.Fork.IdNotes;
 import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.cli.ArchiveFeed.Source;
 import io.dsfm.ratis.core.Input;
-import io.dsfm.ratis.node.backup.archive.ArchivedJars;
-import io.dsfm.ratis.node.backup.archive.NeededBuild;
-import io.dsfm.ratis.node.backup.format.DamagedBackupException;
+import io.dsfm.ratis.stored.archive.ArchivedJars;
+import io.dsfm.ratis.stored.archive.NeededBuild;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;

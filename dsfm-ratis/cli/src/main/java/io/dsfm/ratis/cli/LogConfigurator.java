@@ -12,7 +12,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.StatusUtil;
-import io.dsfm.ratis.jar.ApplicationClassPath;
+import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import java.net.URL;
 import java.util.List;
 import java.util.Map;

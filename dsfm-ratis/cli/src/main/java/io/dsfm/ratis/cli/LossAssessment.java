@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.node.backup.RecoverableData;
+import io.dsfm.ratis.stored.backup.RecoverableData;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

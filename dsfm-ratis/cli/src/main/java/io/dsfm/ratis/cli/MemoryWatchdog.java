@@ -2,8 +2,8 @@ package io.dsfm.ratis.cli;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.dsfm.ratis.thread.Daemons;
-import io.dsfm.ratis.thread.Runaways;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.support.thread.Runaways;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.jar.ApplicationClassPath;
+import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import java.net.URI;
 import java.net.URL;
 import java.nio.file.Path;

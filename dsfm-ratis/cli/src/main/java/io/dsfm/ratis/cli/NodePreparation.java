@@ -1,15 +1,15 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.host.JvmFlags;
 import io.dsfm.ratis.node.DsfmNode;
+import io.dsfm.ratis.node.warmup.ClassArchive;
+import io.dsfm.ratis.node.warmup.Headroom;
+import io.dsfm.ratis.node.warmup.RestartTraining;
+import io.dsfm.ratis.node.warmup.Training;
+import io.dsfm.ratis.node.warmup.WarmUp;
 import io.dsfm.ratis.tls.NodeTls;
-import io.dsfm.ratis.warmup.ClassArchive;
-import io.dsfm.ratis.warmup.Headroom;
-import io.dsfm.ratis.warmup.RestartTraining;
-import io.dsfm.ratis.warmup.Training;
-import io.dsfm.ratis.warmup.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,7 +10,7 @@ import io.dsfm.ratis.proto.Member;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.proto.Welcome;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

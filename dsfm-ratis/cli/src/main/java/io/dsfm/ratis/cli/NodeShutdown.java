@@ -3,7 +3,7 @@ package io.dsfm.ratis.cli;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.node.NodeStartException;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.PrintWriter;
 import java.time.Duration;
 

@@ -1,10 +1,10 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.host.JvmFlags;
+import io.dsfm.ratis.node.warmup.ClassArchive;
 import io.dsfm.ratis.tls.NodeTls;
-import io.dsfm.ratis.warmup.ClassArchive;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

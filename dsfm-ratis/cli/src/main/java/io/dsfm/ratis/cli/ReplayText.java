@@ -1,13 +1,13 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.directory.DataIdentity;
-import io.dsfm.ratis.node.upgrade.version.OutputParts;
-import io.dsfm.ratis.replay.Difference;
-import io.dsfm.ratis.replay.DigestPoint;
-import io.dsfm.ratis.replay.ReplayEnd;
-import io.dsfm.ratis.replay.ReplayListener;
-import io.dsfm.ratis.replay.ReplayStart;
-import io.dsfm.ratis.replay.ReplayedInput;
+import io.dsfm.ratis.application.version.OutputParts;
+import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.stored.replay.Difference;
+import io.dsfm.ratis.stored.replay.DigestPoint;
+import io.dsfm.ratis.stored.replay.ReplayEnd;
+import io.dsfm.ratis.stored.replay.ReplayListener;
+import io.dsfm.ratis.stored.replay.ReplayStart;
+import io.dsfm.ratis.stored.replay.ReplayedInput;
 import io.dsfm.statemachine.TextFormat;
 import io.dsfm.statemachine.VersionDifference.Event;
 import io.dsfm.statemachine.VersionDifference.Given;

@@ -1,15 +1,15 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.application.jar.Builds;
+import io.dsfm.ratis.application.jar.StoredJar;
+import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.PathText;
-import io.dsfm.ratis.directory.DataIdentity;
-import io.dsfm.ratis.jar.VariantJar;
-import io.dsfm.ratis.node.upgrade.version.Builds;
-import io.dsfm.ratis.node.upgrade.version.StoredJar;
-import io.dsfm.ratis.preflight.VariantCheck;
+import io.dsfm.ratis.node.preflight.VariantCheck;
+import io.dsfm.ratis.stored.directory.DataIdentity;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Timestamp;
-import io.dsfm.ratis.node.api.ApiPorts;
+import io.dsfm.ratis.network.api.ApiPorts;
 import io.dsfm.statemachine.TextFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.dsfm.ratis.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dsfm.ratis.directory.FileTree;
-import io.dsfm.ratis.host.JvmFlags;
-import io.dsfm.ratis.node.backup.archive.Archive;
-import io.dsfm.ratis.node.backup.format.DamagedBackupException;
+import io.dsfm.ratis.application.host.JvmFlags;
+import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,12 +2,12 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.cli.ArchiveFeed.Source;
 import io.dsfm.ratis.client.NodeClient;
-import io.dsfm.ratis.node.backup.archive.Archive;
-import io.dsfm.ratis.node.backup.archive.ArchiveHead;
-import io.dsfm.ratis.node.backup.archive.ArchivedSnapshot;
-import io.dsfm.ratis.node.backup.archive.SnapshotStart;
-import io.dsfm.ratis.node.backup.format.DamagedBackupException;
 import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archive.ArchiveHead;
+import io.dsfm.ratis.stored.archive.ArchivedSnapshot;
+import io.dsfm.ratis.stored.archive.SnapshotStart;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,12 +2,12 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.directory.DataIdentity;
 import io.dsfm.ratis.node.StateMachineCatalog;
-import io.dsfm.ratis.node.backup.LimitFailures;
-import io.dsfm.ratis.node.backup.format.DamagedBackupException;
-import io.dsfm.ratis.replay.HistoryReplay;
-import io.dsfm.ratis.replay.StoredHistory;
+import io.dsfm.ratis.stored.backup.LimitFailures;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.stored.replay.HistoryReplay;
+import io.dsfm.ratis.stored.replay.StoredHistory;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.nio.file.FileSystemException;
 import java.util.Comparator;

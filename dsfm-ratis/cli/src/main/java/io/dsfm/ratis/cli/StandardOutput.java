@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cli;
 
-import io.dsfm.ratis.node.snapshot.WriteControl;
+import io.dsfm.ratis.stored.snapshot.WriteControl;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -2,7 +2,7 @@ package io.dsfm.ratis.cli;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.dsfm.ratis.node.api.TableFormat;
+import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TableInfo;
 import java.io.IOException;
 import java.util.ArrayList;

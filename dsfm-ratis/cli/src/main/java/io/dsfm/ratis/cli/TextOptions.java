@@ -1,11 +1,11 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.application.jar.ApplicationClassPath;
+import io.dsfm.ratis.application.jar.VariantJar;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.jar.ApplicationClassPath;
-import io.dsfm.ratis.jar.VariantJar;
-import io.dsfm.ratis.jar.Variants;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.TextFormat;
 import java.io.IOException;

@@ -2,12 +2,12 @@ package io.dsfm.ratis.cli;
 
 import io.dsfm.ratis.config.PathText;
 import io.dsfm.ratis.node.StateMachineCatalog;
-import io.dsfm.ratis.node.backup.archive.Archive;
-import io.dsfm.ratis.verify.ArchiveCheck;
-import io.dsfm.ratis.verify.DirectoryCheck;
-import io.dsfm.ratis.verify.FileCheck;
-import io.dsfm.ratis.verify.Finding;
-import io.dsfm.ratis.verify.Findings;
+import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.verify.ArchiveCheck;
+import io.dsfm.ratis.stored.verify.DirectoryCheck;
+import io.dsfm.ratis.stored.verify.FileCheck;
+import io.dsfm.ratis.stored.verify.Finding;
+import io.dsfm.ratis.stored.verify.Findings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

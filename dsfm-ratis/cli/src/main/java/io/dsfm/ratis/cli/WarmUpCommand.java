@@ -1,7 +1,7 @@
 package io.dsfm.ratis.cli;
 
+import io.dsfm.ratis.application.host.HostMain;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.host.HostMain;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import io.dsfm.ratis.tls.NodeTls;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.dsfm.ratis.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.application.jar.LedgerRelease;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.NodeConfigReader;
-import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
 import java.nio.charset.StandardCharsets;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.config.NodeConfigReader;
-import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.node.DsfmNode;
 import io.dsfm.ratis.node.StateMachineCatalog;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

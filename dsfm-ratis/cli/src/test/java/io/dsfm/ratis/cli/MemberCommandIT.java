@@ -3,8 +3,8 @@ package io.dsfm.ratis.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.cluster.FreePorts;
-import io.dsfm.ratis.host.JvmFlags;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

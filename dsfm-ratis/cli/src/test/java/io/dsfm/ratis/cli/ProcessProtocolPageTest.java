@@ -3,6 +3,7 @@ package io.dsfm.ratis.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dsfm.ratis.application.host.RemoteMachines;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.Input;
@@ -10,7 +11,6 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.node.remote.RemoteMachines;
 import io.dsfm.ratis.template.Sample;
 import io.dsfm.ratis.template.SampleFolder;
 import io.dsfm.statemachine.StateMachineProvider;

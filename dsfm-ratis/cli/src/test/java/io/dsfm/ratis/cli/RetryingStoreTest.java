@@ -3,10 +3,10 @@ package io.dsfm.ratis.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.node.backup.archive.Archive;
-import io.dsfm.ratis.node.backup.archive.ObjectStore;
-import io.dsfm.ratis.node.backup.archive.RetryingStore;
-import io.dsfm.ratis.node.backup.archive.RetryingStore.Timeouts;
+import io.dsfm.ratis.stored.archive.Archive;
+import io.dsfm.ratis.stored.archive.ObjectStore;
+import io.dsfm.ratis.stored.archive.RetryingStore;
+import io.dsfm.ratis.stored.archive.RetryingStore.Timeouts;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

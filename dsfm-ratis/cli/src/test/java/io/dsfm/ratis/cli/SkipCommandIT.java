@@ -10,7 +10,7 @@ import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

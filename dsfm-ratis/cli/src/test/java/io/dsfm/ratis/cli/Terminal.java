@@ -3,9 +3,9 @@ package io.dsfm.ratis.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.cli.Tutorial.Command;
 import io.dsfm.ratis.cluster.FreePorts;
-import io.dsfm.ratis.host.JvmFlags;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

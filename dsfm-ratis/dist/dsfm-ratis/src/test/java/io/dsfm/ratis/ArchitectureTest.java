@@ -1,10 +1,10 @@
 package io.dsfm.ratis;
 
-import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -20,7 +20,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.dsfm.ratis.core.ImpureFixture;
-import io.dsfm.ratis.replay.stored.WritingFixture;
+import io.dsfm.ratis.stored.history.WritingFixture;
 import io.dsfm.ratis.wire.RatisFixture;
 import io.netty.bootstrap.Bootstrap;
 import java.io.File;
@@ -29,6 +29,8 @@ import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.junit.jupiter.api.Test;
@@ -102,31 +104,31 @@ final class ArchitectureTest {
             .orShould()
             .callMethod(Math.class, "random");
 
-    /** Its program runs beside the application's, so it brings little with it. */
+    /** It runs beside the application, so it brings little with it. */
     @ArchTest
-    static final ArchRule hostKnowsTheCoreOnly = classes()
+    static final ArchRule theHostProgramKnowsNoLibraryAndNoNode = noClasses()
             .that()
-            .resideInAPackage(RATIS + "host")
+            .haveSimpleName("HostMain")
             .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    "java..", RATIS + "host", RATIS + "core", RATIS + "jar", "io.dsfm.statemachine", "org.jspecify..");
-
-    @ArchTest
-    static final ArchRule jarKnowsTheApiOnly = classes()
-            .that()
-            .resideInAPackage(RATIS + "jar")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", RATIS + "jar", "io.dsfm.statemachine", "org.jspecify..");
+            .transitivelyDependOnClassesThat(resideOutsideOfPackages(
+                    "java..",
+                    RATIS + "application.host",
+                    RATIS + "application.jar",
+                    RATIS + "core",
+                    "io.dsfm.statemachine",
+                    "org.agrona..",
+                    "org.jspecify..",
+                    "",
+                    "jdk..",
+                    "sun.."));
 
     @ArchTest
     static final ArchRule backupIsAFormatOnly = classes()
             .that()
-            .resideInAPackage(RATIS + "node.backup.format")
+            .resideInAPackage(RATIS + "stored.backup.format")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", RATIS + "node.backup.format", "org.jspecify..");
+            .resideInAnyPackage("java..", RATIS + "stored.backup.format", "org.jspecify..");
 
     /** The benchmark runs plain Ratis for comparison, and is not part of a node. */
     @ArchTest
@@ -157,8 +159,8 @@ final class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage(RATIS + "raft.rpc"));
 
     @ArchTest
-    static final ArchRule theWallKnowsNoNode =
-            knowsNothingOf("raft", "node..", "client..", "gateway..", "proto..", "peer.socket", "cli..", "bench..");
+    static final ArchRule theWallKnowsNoNode = knowsNothingOf(
+            "raft", "node..", "client..", "network.gateway..", "proto..", "network.peer.socket", "cli..", "bench..");
 
     /** Elsewhere a name that cannot be looked up would hold up an event loop. */
     @ArchTest
@@ -168,7 +170,7 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule storedDataIsOnlyRead = noClasses()
             .that()
-            .resideInAnyPackage(RATIS + "replay.stored", RATIS + "raft.segment", RATIS + "verify")
+            .resideInAnyPackage(RATIS + "stored.history", RATIS + "raft.segment", RATIS + "stored.verify")
             .should()
             .callMethodWhere(target(nameMatching("(write|create|delete|move|copy|truncate|set|force|tryLock|lock).*"))
                     .and(target(owner(assignableTo(Files.class).or(assignableTo(FileChannel.class))))))
@@ -182,11 +184,11 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule storedDataKnowsFormatsOnly = knowsNothingOf(
-            "replay.stored", "client..", "gateway..", "wire..", "proto..", "cli..", "bench..", "cluster..");
+            "stored.history", "client..", "network.gateway..", "wire..", "proto..", "cli..", "bench..", "cluster..");
 
     @ArchTest
-    static final ArchRule replayKnowsNoNetworkAndNoPicture =
-            knowsNothingOf("replay", "client..", "gateway..", "wire..", "proto..", "cli..", "bench..", "cluster..");
+    static final ArchRule replayKnowsNoNetworkAndNoPicture = knowsNothingOf(
+            "stored.replay", "client..", "network.gateway..", "wire..", "proto..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule nobodyUsesWhatRatisRelocated =
@@ -194,22 +196,22 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule clientKnowsNoServer =
-            knowsNothingOf("client", "gateway..", "node..", "core..", "cli..", "bench..", "cluster..");
+            knowsNothingOf("client", "network.gateway..", "node..", "core..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule gatewayKnowsOnlyTheProtocolAndTheConfiguration =
-            knowsNothingOf("gateway", "client..", "node..", "core..", "cli..", "bench..", "cluster..");
+            knowsNothingOf("network.gateway", "client..", "node..", "core..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule httpKnowsNothingOfNodes = classes()
             .that()
-            .resideInAPackage(RATIS + "http")
+            .resideInAPackage(RATIS + "network.http")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
                     "java..",
-                    RATIS + "http",
-                    RATIS + "thread",
+                    RATIS + "network.http",
+                    RATIS + "support.thread",
                     RATIS + "tls",
                     RATIS + "wire",
                     "io.netty..",
@@ -219,23 +221,32 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule metricsKnowRegistriesOnly = classes()
             .that()
-            .resideInAPackage(RATIS + "metrics")
+            .resideInAPackage(RATIS + "support.metrics")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(
-                    "java..", RATIS + "metrics", "com.codahale.metrics..", "io.prometheus..", "org.jspecify..");
+                    "java..", RATIS + "support.metrics", "com.codahale.metrics..", "io.prometheus..", "org.jspecify..");
 
     @ArchTest
     static final ArchRule wireKnowsOnlyTheProtocol = knowsNothingOf(
-            "wire", "client..", "gateway..", "node..", "core..", "config..", "cli..", "bench..", "cluster..");
+            "wire", "client..", "network.gateway..", "node..", "core..", "config..", "cli..", "bench..", "cluster..");
 
     @ArchTest
     static final ArchRule configKnowsNobody = knowsNothingOf(
-            "config", "client..", "gateway..", "node..", "core..", "wire..", "proto..", "cli..", "bench..");
+            "config", "client..", "network.gateway..", "node..", "core..", "wire..", "proto..", "cli..", "bench..");
 
     @ArchTest
     static final ArchRule tlsKnowsFilesAndHandlersOnly = knowsNothingOf(
-            "tls", "client..", "gateway..", "node..", "core..", "proto..", "cli..", "bench..", "cluster..", "peer..");
+            "tls",
+            "client..",
+            "network.gateway..",
+            "node..",
+            "core..",
+            "proto..",
+            "cli..",
+            "bench..",
+            "cluster..",
+            "network.peer..");
 
     @ArchTest
     static final ArchRule reportsKnowNothingOfTheProduct = classes()
@@ -247,18 +258,28 @@ final class ArchitectureTest {
 
     @ArchTest
     static final ArchRule peerKnowsOnlyTheNetwork = knowsNothingOf(
-            "peer", "client..", "gateway..", "node..", "core..", "config..", "cli..", "bench..", "cluster..");
+            "network.peer",
+            "client..",
+            "network.gateway..",
+            "node..",
+            "core..",
+            "config..",
+            "cli..",
+            "bench..",
+            "cluster..");
 
     @ArchTest
-    static final ArchRule nodeKnowsNoCommand = knowsNothingOf("node", "cli..", "bench..", "cluster..", "replay");
+    static final ArchRule nodeKnowsNoCommand = knowsNothingOf("node", "cli..", "bench..");
 
-    /** The exception is the API port's host, which builds the options of the port's client. */
+    /** The exceptions are clients themselves: the API port, whose options its host builds, the live page and the warm-up. */
     @ArchTest
     static final ArchRule nodeKnowsNoClient = noClasses()
             .that()
             .resideInAPackage(RATIS + "node..")
             .and()
             .haveSimpleNameNotEndingWith("ApiHost")
+            .and()
+            .resideOutsideOfPackages(RATIS + "node.monitoring.live", RATIS + "node.warmup")
             .should()
             .dependOnClassesThat(resideInAPackage(RATIS + "client.."));
 
@@ -290,15 +311,18 @@ final class ArchitectureTest {
                     "org.jspecify..",
                     "org.slf4j"));
 
-    /** It reaches the group as a client does, and its node only through {@code node.api}. */
+    /** It reaches the group as a client does, and its node only through {@code network.api}. */
     @ArchTest
     static final ArchRule apiPortKnowsNoInternalsOfTheNode = noClasses()
             .that()
             .resideInAPackage(RATIS + "api..")
             .should()
-            .dependOnClassesThat(
-                    resideInAnyPackage(RATIS + "node..", RATIS + "core", RATIS + "gateway", RATIS + "peer..")
-                            .and(not(resideInAPackage(RATIS + "node.api"))));
+            .dependOnClassesThat(resideInAnyPackage(
+                    RATIS + "node..",
+                    RATIS + "stored..",
+                    RATIS + "core",
+                    RATIS + "network.gateway",
+                    RATIS + "network.peer.."));
 
     @ArchTest
     static final ArchRule nobodyKnowsTheExporter = noClasses()
@@ -331,72 +355,73 @@ final class ArchitectureTest {
                     "org.jspecify..",
                     "org.slf4j..");
 
-    /**
-     * The subpackages of {@code node}, each with those that it may use, from what faces clients down to what faces the
-     * disk. A subpackage without a row may use no other.
-     */
-    private static final String NODE_LAYERS = """
-            request: coordination input election membership join release results
-            status: monitoring health upgrade upgrade.shadow coordination snapshot.schedule membership join release \
-            instance results snapshot log upgrade.version
-            monitoring: health upgrade.shadow coordination input election membership release instance results snapshot
-            erasure: snapshot.job release instance results snapshot log
-            health: coordination election snapshot.job recovery release instance snapshot log lifecycle
-            upgrade: upgrade.shadow upgrade.replica input snapshot.job release instance snapshot log upgrade.version
-            upgrade.shadow: instance remote snapshot log upgrade.version
-            upgrade.replica: instance snapshot log upgrade.version
-            backup.archive: backup backup.format snapshot upgrade.version
-            backup: backup.format join recovery results.store snapshot log upgrade.version
-            coordination: snapshot.schedule election membership join recovery release instance results log lifecycle
-            snapshot.schedule: snapshot.job membership release instance results snapshot log
-            tables: api release instance snapshot log
-            snapshot.job: release instance results snapshot log
-            input: release instance log
-            election: membership join recovery release instance log lifecycle
-            membership: join recovery release instance log
-            join: recovery
-            release: instance results snapshot log upgrade.version
-            instance: remote snapshot log upgrade.version
-            remote: upgrade.version
-            results: results.store
-            """;
-
+    /** The diagram in {@code docs/internals/architecture.md}. */
     @ArchTest
-    static void aNodesPartsUseOnlyThoseBelowThem(JavaClasses classes) {
-        String prefix = RATIS + "node.";
-        for (JavaPackage part : classes.getPackage(RATIS + "node").getSubpackagesInTree()) {
-            String name = part.getName().substring(prefix.length());
-            String row = NODE_LAYERS
-                    .lines()
-                    .filter(line -> line.startsWith(name + ":"))
-                    .findFirst()
-                    .orElse(name);
-            String[] allowed = Stream.of(row.split(":? ")).map(prefix::concat).toArray(String[]::new);
-            noClasses()
-                    .that()
-                    .resideInAPackage(part.getName())
-                    .should()
-                    .dependOnClassesThat(resideInAPackage(RATIS + "node..").and(not(resideInAnyPackage(allowed))))
-                    .check(classes);
-        }
+    static void theNodeModuleIsLayered(JavaClasses classes) {
+        assertLayers(classes, RATIS, "embedded node cluster stored application raft network support core");
     }
 
     @ArchTest
-    static final ArchRule aNodesPartsHaveNoCycles =
-            slices().matching(RATIS + "node.(**)").should().beFreeOfCycles();
+    static void aRunningNodeIsLayered(JavaClasses classes) {
+        String layers = "warmup monitoring upgrade preflight request snapshot group release instance";
+        assertLayers(classes, RATIS + "node.", layers);
+
+        JavaPackage node = classes.getPackage(RATIS + "node");
+        assertThat(node.getSubpackages())
+                .extracting(JavaPackage::getRelativeName)
+                .containsExactlyInAnyOrder(layers.split(" "));
+    }
+
+    /** Only the warm-up, which starts nodes of its own, may use the wiring. */
+    @ArchTest
+    static final ArchRule aNodesPartsDoNotKnowTheirWiring = noClasses()
+            .that()
+            .resideInAPackage(RATIS + "node.*..")
+            .and()
+            .resideOutsideOfPackage(RATIS + "node.warmup")
+            .should()
+            .dependOnClassesThat(resideInAPackage(RATIS + "node"));
+
+    /** Checks both the single packages of each tree, and its top packages with everything below them. */
+    @ArchTest
+    static void noTreeHasCycles(JavaClasses classes) {
+        for (String tree : List.of("node", "stored", "application", "network", "support", "cli")) {
+            for (String slice : List.of(".(**)", ".(*)..")) {
+                slices().matching(RATIS + tree + slice)
+                        .should()
+                        .beFreeOfCycles()
+                        .allowEmptyShould(true)
+                        .check(classes);
+            }
+        }
+    }
+
+    /** Each layer, with its subpackages, may use only those after it. */
+    private static void assertLayers(JavaClasses classes, String prefix, String layers) {
+        String[] trees =
+                Stream.of(layers.split(" ")).map(name -> prefix + name + "..").toArray(String[]::new);
+        for (int layer = 1; layer < trees.length; layer++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(trees[layer])
+                    .should()
+                    .dependOnClassesThat(resideInAnyPackage(Arrays.copyOf(trees, layer)))
+                    .check(classes);
+        }
+    }
 
     @ArchTest
     static final ArchRule onlyWireGatewayAndClientKnowNetty = noClasses()
             .that()
             .resideOutsideOfPackages(
                     RATIS + "wire..",
-                    RATIS + "gateway..",
-                    RATIS + "http..",
+                    RATIS + "network.gateway..",
+                    RATIS + "network.http..",
                     RATIS + "api..",
                     RATIS + "client..",
                     RATIS + "node..",
                     RATIS + "bench..",
-                    RATIS + "peer.socket..",
+                    RATIS + "network.peer.socket..",
                     RATIS + "tls..")
             .should()
             .dependOnClassesThat(resideInAPackage("io.netty.."));
@@ -414,10 +439,10 @@ final class ArchitectureTest {
     @ArchTest
     static final ArchRule threadKnowsNobody = classes()
             .that()
-            .resideInAPackage(RATIS + "thread")
+            .resideInAPackage(RATIS + "support.thread")
             .should()
             .onlyDependOnClassesThat()
-            .resideInAnyPackage("java..", RATIS + "thread", "org.jctools..", "org.jspecify..", "org.slf4j..");
+            .resideInAnyPackage("java..", RATIS + "support.thread", "org.jctools..", "org.jspecify..", "org.slf4j..");
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =

@@ -4,7 +4,7 @@ import com.google.gson.Gson;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.dsfm.demo.drill.FaultyEngine;
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.service.Service;
 import io.dsfm.statemachine.StateMachineProvider;

@@ -7,7 +7,7 @@ import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;

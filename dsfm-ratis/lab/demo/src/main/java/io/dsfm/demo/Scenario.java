@@ -12,7 +12,7 @@ import io.dsfm.ratis.harness.load.LatencyRecorder;
 import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.sample.matching.MatchingApplication;
 import java.time.Duration;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.dsfm.ratis.cluster.NodeProcess;
 import io.dsfm.ratis.harness.load.LoadClock;
 import io.dsfm.ratis.harness.load.Pace;
 import io.dsfm.ratis.harness.load.Throttle;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.sample.matching.flow.OrderFlow;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.dsfm.demo;
 
 import io.dsfm.ratis.config.Directories;
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

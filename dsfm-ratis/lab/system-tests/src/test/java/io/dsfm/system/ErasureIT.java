@@ -8,7 +8,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.SubmitOptions;
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.service.wire.Envelope;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -79,8 +79,10 @@ final class LedgerJars {
                 .max(Comparator.comparing(
                         file -> Runtime.Version.parse(file.getParent().getFileName() + ".1")))
                 .orElseThrow();
-        moreLibraries =
-                " " + Path.of("../../connectors/service-disk/target/classes").toRealPath().toUri() + " " + rocks.toUri();
+        moreLibraries = " "
+                + Path.of("../../connectors/service-disk/target/classes")
+                        .toRealPath()
+                        .toUri() + " " + rocks.toUri();
         return this;
     }
 

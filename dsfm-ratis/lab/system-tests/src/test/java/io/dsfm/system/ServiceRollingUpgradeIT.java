@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(900)
 final class ServiceRollingUpgradeIT {
 
-    private static final String REPOSITORY = Path.of("../../..").toAbsolutePath().toString();
+    private static final String REPOSITORY =
+            Path.of("../../..").toAbsolutePath().toString();
 
     @TempDir
     private Path directory;

@@ -6,7 +6,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.client.TableView;
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.service.wire.Envelope;
 import io.dsfm.system.Workspace.Program;
 import java.io.IOException;

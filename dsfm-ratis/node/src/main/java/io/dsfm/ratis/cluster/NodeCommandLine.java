@@ -2,9 +2,9 @@ package io.dsfm.ratis.cluster;
 
 import static java.util.stream.Collectors.joining;
 
-import io.dsfm.ratis.host.JvmFlags;
-import io.dsfm.ratis.jar.ApplicationClassPath;
-import io.dsfm.ratis.thread.Processors;
+import io.dsfm.ratis.application.host.JvmFlags;
+import io.dsfm.ratis.application.jar.ApplicationClassPath;
+import io.dsfm.ratis.support.thread.Processors;
 import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;

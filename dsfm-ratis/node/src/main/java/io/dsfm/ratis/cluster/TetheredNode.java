@@ -1,6 +1,6 @@
 package io.dsfm.ratis.cluster;
 
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,11 +1,11 @@
 package io.dsfm.ratis.embedded;
 
+import io.dsfm.ratis.application.host.JvmFlags;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.ConfigException.Problem;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.host.JvmFlags;
-import io.dsfm.ratis.jar.Variants;
 import java.io.IOException;
 import java.util.ServiceConfigurationError;
 

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.node.coordination.LimitProtocol;
-import io.dsfm.ratis.node.coordination.PoisonProtocol;
+import io.dsfm.ratis.node.group.coordination.LimitProtocol;
+import io.dsfm.ratis.node.group.coordination.PoisonProtocol;
 import io.dsfm.ratis.node.instance.LastCalls;
 import io.dsfm.ratis.node.instance.StallWatch;
 import io.dsfm.ratis.node.release.Execution;

@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.access.MethodGuard;
-import io.dsfm.ratis.access.MethodSet;
 import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.network.access.MethodGuard;
+import io.dsfm.ratis.network.access.MethodSet;
+import io.dsfm.ratis.node.preflight.MethodCheck;
 import io.dsfm.ratis.node.upgrade.InstalledBuilds;
 import io.dsfm.ratis.node.upgrade.InstalledMethods;
-import io.dsfm.ratis.preflight.MethodCheck;
-import io.dsfm.ratis.thread.Fatal;
+import io.dsfm.ratis.support.thread.Fatal;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node;
 
 import com.codahale.metrics.MetricRegistry;
-import io.dsfm.ratis.access.CallerPolicy;
-import io.dsfm.ratis.access.TokenVerifier;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.metrics.NodeMetric;
-import io.dsfm.ratis.node.api.ApiPorts;
+import io.dsfm.ratis.network.access.CallerPolicy;
+import io.dsfm.ratis.network.access.TokenVerifier;
+import io.dsfm.ratis.network.api.ApiPorts;
+import io.dsfm.ratis.support.metrics.NodeMetric;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node;
 
-import io.dsfm.ratis.jar.Variants;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.node.NodeStartException.Kind;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.health.Readiness;
+import io.dsfm.ratis.node.monitoring.Readiness;
+import io.dsfm.ratis.node.preflight.ExposureCheck;
 import io.dsfm.ratis.node.request.LogCompatibility;
-import io.dsfm.ratis.preflight.ExposureCheck;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.proto.Status;
 import io.dsfm.ratis.raft.MemberList;

@@ -3,8 +3,8 @@ package io.dsfm.ratis.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dsfm.ratis.gateway.FakeGroup;
-import io.dsfm.ratis.gateway.FakeNode;
+import io.dsfm.ratis.network.gateway.FakeGroup;
+import io.dsfm.ratis.network.gateway.FakeNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.gateway.FakeGroup;
-import io.dsfm.ratis.gateway.FakeNode;
-import io.dsfm.ratis.gateway.FakeNode.Fate;
-import io.dsfm.ratis.gateway.FaultyProxy;
+import io.dsfm.ratis.network.gateway.FakeGroup;
+import io.dsfm.ratis.network.gateway.FakeNode;
+import io.dsfm.ratis.network.gateway.FakeNode.Fate;
+import io.dsfm.ratis.network.gateway.FaultyProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

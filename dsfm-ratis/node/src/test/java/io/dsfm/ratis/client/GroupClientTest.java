@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.gateway.FakeGroup;
-import io.dsfm.ratis.gateway.FakeNode;
+import io.dsfm.ratis.network.gateway.FakeGroup;
+import io.dsfm.ratis.network.gateway.FakeNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

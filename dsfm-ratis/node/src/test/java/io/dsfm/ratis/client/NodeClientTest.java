@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
-import io.dsfm.ratis.gateway.FakeGroup;
-import io.dsfm.ratis.gateway.FakeNode;
-import io.dsfm.ratis.gateway.FaultyProxy;
+import io.dsfm.ratis.network.gateway.FakeGroup;
+import io.dsfm.ratis.network.gateway.FakeNode;
+import io.dsfm.ratis.network.gateway.FaultyProxy;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

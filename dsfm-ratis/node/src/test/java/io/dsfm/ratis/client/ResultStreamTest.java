@@ -1,6 +1,6 @@
 package io.dsfm.ratis.client;
 
-import static io.dsfm.ratis.gateway.FakeGroup.eventually;
+import static io.dsfm.ratis.network.gateway.FakeGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,10 +8,10 @@ import com.google.protobuf.ByteString;
 import io.dsfm.ratis.client.StreamEndedException.Reason;
 import io.dsfm.ratis.client.StreamOptions.Source;
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.gateway.FakeGroup;
-import io.dsfm.ratis.gateway.FakeNode;
-import io.dsfm.ratis.gateway.FaultyProxy;
-import io.dsfm.ratis.gateway.StreamSink;
+import io.dsfm.ratis.network.gateway.FakeGroup;
+import io.dsfm.ratis.network.gateway.FakeNode;
+import io.dsfm.ratis.network.gateway.FaultyProxy;
+import io.dsfm.ratis.network.gateway.StreamSink;
 import io.dsfm.ratis.proto.StreamEndReason;
 import io.dsfm.ratis.proto.StreamEnded;
 import io.dsfm.ratis.proto.Subscribe;

@@ -1,12 +1,12 @@
 package io.dsfm.ratis.client;
 
-import static io.dsfm.ratis.gateway.FakeGroup.eventually;
+import static io.dsfm.ratis.network.gateway.FakeGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.gateway.FakeGroup;
-import io.dsfm.ratis.gateway.FakeNode;
-import io.dsfm.ratis.gateway.FaultyProxy;
+import io.dsfm.ratis.network.gateway.FakeGroup;
+import io.dsfm.ratis.network.gateway.FakeNode;
+import io.dsfm.ratis.network.gateway.FaultyProxy;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

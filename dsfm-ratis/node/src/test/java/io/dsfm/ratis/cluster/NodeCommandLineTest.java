@@ -2,7 +2,7 @@ package io.dsfm.ratis.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.host.JvmFlags;
+import io.dsfm.ratis.application.host.JvmFlags;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

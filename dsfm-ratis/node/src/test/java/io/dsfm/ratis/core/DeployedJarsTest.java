@@ -2,7 +2,7 @@ package io.dsfm.ratis.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.jar.Fingerprint;
+import io.dsfm.ratis.application.jar.Fingerprint;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.dsfm.ratis.TestPorts;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.node.NodeFailedException;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.faults;
 
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.config.NodeConfig.Member;
-import io.dsfm.ratis.node.upgrade.version.StoredJar;
 import io.dsfm.ratis.proto.Activate;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.DeployAction;

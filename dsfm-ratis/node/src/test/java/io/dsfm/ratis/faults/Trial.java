@@ -1,8 +1,8 @@
 package io.dsfm.ratis.faults;
 
-import io.dsfm.ratis.directory.FileTree;
-import io.dsfm.ratis.peer.MemoryLinks.Message;
+import io.dsfm.ratis.network.peer.MemoryLinks.Message;
 import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,11 +4,11 @@ import static io.dsfm.ratis.node.LedgerMachine.input;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.application.jar.LedgerRelease;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.proto.SwitchMethod;
 import io.dsfm.ratis.proto.VersionTried;
 import java.util.List;

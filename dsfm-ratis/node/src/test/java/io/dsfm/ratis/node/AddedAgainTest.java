@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberStatus;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.server.RatisReplica;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,10 +2,10 @@ package io.dsfm.ratis.node;
 
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.backup.Restore;
-import io.dsfm.ratis.node.backup.Restore.Restored;
-import io.dsfm.ratis.node.backup.RestorePoint;
 import io.dsfm.ratis.proto.BackupPiece;
+import io.dsfm.ratis.stored.backup.Restore;
+import io.dsfm.ratis.stored.backup.Restore.Restored;
+import io.dsfm.ratis.stored.backup.RestorePoint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;

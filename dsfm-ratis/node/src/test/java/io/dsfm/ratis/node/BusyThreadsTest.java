@@ -11,7 +11,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.Idle;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.preflight.ProcessorCheck;
+import io.dsfm.ratis.node.preflight.ProcessorCheck;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.node.election.DivisionMonitor;
+import io.dsfm.ratis.node.group.election.DivisionMonitor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;

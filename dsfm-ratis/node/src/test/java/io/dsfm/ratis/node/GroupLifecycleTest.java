@@ -1,23 +1,23 @@
 package io.dsfm.ratis.node;
 
-import static io.dsfm.ratis.node.lifecycle.NodeState.FOLLOWER;
-import static io.dsfm.ratis.node.lifecycle.NodeState.JOINING;
-import static io.dsfm.ratis.node.lifecycle.NodeState.LEADER;
-import static io.dsfm.ratis.node.lifecycle.NodeState.LEARNER;
-import static io.dsfm.ratis.node.lifecycle.NodeState.OBSERVER;
-import static io.dsfm.ratis.node.lifecycle.NodeState.RECOVERING;
-import static io.dsfm.ratis.node.lifecycle.NodeState.REMOVED;
-import static io.dsfm.ratis.node.lifecycle.NodeState.STOPPED;
-import static io.dsfm.ratis.node.lifecycle.NodeState.STOPPING;
-import static io.dsfm.ratis.node.lifecycle.NodeState.TRANSFERRING;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.FOLLOWER;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.JOINING;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.LEADER;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.LEARNER;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.OBSERVER;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.RECOVERING;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.REMOVED;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.STOPPED;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.STOPPING;
+import static io.dsfm.ratis.node.group.lifecycle.NodeState.TRANSFERRING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import io.dsfm.ratis.LoggedLines;
 import io.dsfm.ratis.config.NodeConfig.Release;
-import io.dsfm.ratis.node.join.JoinCoordinator;
-import io.dsfm.ratis.node.lifecycle.NodeLifecycle;
-import io.dsfm.ratis.node.lifecycle.NodeState;
+import io.dsfm.ratis.node.group.join.JoinCoordinator;
+import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
+import io.dsfm.ratis.node.group.lifecycle.NodeState;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.raft.server.RatisReplica;
 import java.nio.file.Files;

@@ -5,12 +5,12 @@ import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dsfm.ratis.application.jar.LedgerRelease;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig.Arbitration;
 import io.dsfm.ratis.config.NodeConfig.Dispute;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.proto.InstanceStatus;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

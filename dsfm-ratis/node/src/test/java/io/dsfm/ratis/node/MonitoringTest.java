@@ -5,8 +5,8 @@ import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dsfm.ratis.client.GroupClient;
-import io.dsfm.ratis.metrics.NodeMetric;
-import io.dsfm.ratis.node.health.Readiness;
+import io.dsfm.ratis.node.monitoring.Readiness;
+import io.dsfm.ratis.support.metrics.NodeMetric;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

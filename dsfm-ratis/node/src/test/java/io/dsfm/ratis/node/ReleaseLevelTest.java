@@ -7,7 +7,7 @@ import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Submission;
 import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.node.election.Leadership;
+import io.dsfm.ratis.node.group.election.Leadership;
 import io.dsfm.ratis.proto.ClientFrame;
 import io.dsfm.ratis.proto.NodeFrame;
 import io.dsfm.ratis.proto.Outcome;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.dsfm.ratis.application.host.RemoteMachines;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.ExecutionException;
@@ -16,7 +17,6 @@ import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.Response;
 import io.dsfm.ratis.core.Settings;
-import io.dsfm.ratis.node.remote.RemoteMachines;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.replay.DigestPoint;
-import io.dsfm.ratis.replay.Replay;
-import io.dsfm.ratis.replay.ReplayEnd;
-import io.dsfm.ratis.replay.ReplayException;
-import io.dsfm.ratis.replay.ReplayRange;
-import io.dsfm.ratis.replay.stored.StoredData;
+import io.dsfm.ratis.stored.history.StoredData;
+import io.dsfm.ratis.stored.replay.DigestPoint;
+import io.dsfm.ratis.stored.replay.Replay;
+import io.dsfm.ratis.stored.replay.ReplayEnd;
+import io.dsfm.ratis.stored.replay.ReplayException;
+import io.dsfm.ratis.stored.replay.ReplayRange;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;

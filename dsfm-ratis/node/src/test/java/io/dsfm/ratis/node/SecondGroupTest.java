@@ -14,7 +14,7 @@ import io.dsfm.ratis.config.Bootstrap;
 import io.dsfm.ratis.config.DamagedDataException;
 import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static io.dsfm.ratis.node.LedgerMachine.input;
 import static io.dsfm.ratis.node.TestGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.application.jar.LedgerRelease;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.config.InstanceProfile;
@@ -14,7 +15,6 @@ import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.config.NodeConfigWriter;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.proto.CandidateStatus;
 import io.dsfm.ratis.proto.DifferenceKind;
 import io.dsfm.ratis.proto.InstanceStatus;

@@ -2,8 +2,8 @@ package io.dsfm.ratis.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.node.backup.RecoverableData;
-import io.dsfm.ratis.node.backup.Restore.Restored;
+import io.dsfm.ratis.stored.backup.RecoverableData;
+import io.dsfm.ratis.stored.backup.Restore.Restored;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

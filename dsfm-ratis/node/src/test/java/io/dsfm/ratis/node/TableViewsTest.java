@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.gateway.RefusedException;
+import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.tables.TableViews;
+import io.dsfm.ratis.node.request.TableViews;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.ratis.proto.TableRequest;
 import io.dsfm.statemachine.InputContext;

@@ -13,7 +13,7 @@ import io.dsfm.ratis.config.NodeConfig.Release;
 import io.dsfm.ratis.config.NodeConfig.SessionLimits;
 import io.dsfm.ratis.config.NodeConfig.Snapshots;
 import io.dsfm.ratis.config.NodeConfig.Timeouts;
-import io.dsfm.ratis.node.membership.MembersDigest;
+import io.dsfm.ratis.node.group.membership.MembersDigest;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.MemberAction;
 import io.dsfm.ratis.proto.MemberRequest;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.config.ConfigException;
 import io.dsfm.ratis.config.DamagedDataException;
-import io.dsfm.ratis.verify.DirectoryCheck;
-import io.dsfm.ratis.verify.FileCheck;
-import io.dsfm.ratis.verify.Finding;
-import io.dsfm.ratis.verify.Findings;
+import io.dsfm.ratis.stored.verify.DirectoryCheck;
+import io.dsfm.ratis.stored.verify.FileCheck;
+import io.dsfm.ratis.stored.verify.Finding;
+import io.dsfm.ratis.stored.verify.Findings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

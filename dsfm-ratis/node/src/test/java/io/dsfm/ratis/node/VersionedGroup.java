@@ -2,12 +2,12 @@ package io.dsfm.ratis.node;
 
 import static io.dsfm.ratis.node.LedgerMachine.input;
 
+import io.dsfm.ratis.application.jar.LedgerRelease;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.NodeClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.jar.LedgerRelease;
 import io.dsfm.ratis.proto.Activated;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import io.dsfm.ratis.core.OutcomeKind;
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
 import io.dsfm.ratis.core.Response;
-import io.dsfm.ratis.node.results.store.OutcomeCodec;
+import io.dsfm.ratis.stored.results.OutcomeCodec;
 import io.dsfm.statemachine.Digest64;
 import java.nio.ByteBuffer;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dsfm.ratis.core.Owner;
 import io.dsfm.ratis.core.ReleaseLevel;
-import io.dsfm.ratis.node.results.store.OutcomeCodec;
+import io.dsfm.ratis.stored.results.OutcomeCodec;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Set;

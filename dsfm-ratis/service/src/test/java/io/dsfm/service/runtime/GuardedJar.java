@@ -4,7 +4,7 @@ import com.google.gson.Gson;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import example.poison.Bugs;
-import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.io.InputStream;

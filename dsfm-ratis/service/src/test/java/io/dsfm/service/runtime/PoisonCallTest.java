@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import example.poison.Bugs;
-import io.dsfm.ratis.jar.JarMachine;
-import io.dsfm.ratis.jar.VariantJar;
+import io.dsfm.ratis.application.jar.JarMachine;
+import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.service.Code;
 import io.dsfm.service.runtime.Driver.Output;
 import io.dsfm.service.runtime.probe.Note;

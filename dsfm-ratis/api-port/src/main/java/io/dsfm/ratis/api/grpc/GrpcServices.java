@@ -7,7 +7,7 @@ import io.dsfm.ratis.api.method.Checks;
 import io.dsfm.ratis.api.method.MethodTable;
 import io.dsfm.ratis.api.v1.SubscribeRequest;
 import io.dsfm.ratis.config.Right;
-import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.ratis.wire.Transport;
 import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;

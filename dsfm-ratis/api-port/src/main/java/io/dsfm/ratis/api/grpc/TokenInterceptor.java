@@ -1,10 +1,10 @@
 package io.dsfm.ratis.api.grpc;
 
-import io.dsfm.ratis.access.TokenGrant;
 import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.token.TokenAuthenticator;
 import io.dsfm.ratis.api.token.TokenAuthenticator.Verdict;
 import io.dsfm.ratis.api.transport.Listener;
+import io.dsfm.ratis.network.access.TokenGrant;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;

@@ -2,10 +2,10 @@ package io.dsfm.ratis.api.method;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import io.dsfm.ratis.access.MethodGuard;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.config.Right;
-import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.network.access.MethodGuard;
+import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.ratis.tls.Caller;
 import io.dsfm.service.Rejection;
 import io.dsfm.service.wire.Canonical;

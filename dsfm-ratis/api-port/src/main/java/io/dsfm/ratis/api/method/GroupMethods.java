@@ -16,7 +16,7 @@ import io.dsfm.ratis.api.v1.SubmitRequest;
 import io.dsfm.ratis.api.v1.SubmitResponse;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.Right;
-import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.network.api.ApiHost;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

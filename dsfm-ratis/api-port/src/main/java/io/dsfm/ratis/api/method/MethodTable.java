@@ -14,7 +14,7 @@ import io.dsfm.ratis.api.call.Methods;
 import io.dsfm.ratis.api.call.Refusal;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.forward.Forwarder;
-import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonMessages;
 import io.dsfm.service.wire.Canonical;

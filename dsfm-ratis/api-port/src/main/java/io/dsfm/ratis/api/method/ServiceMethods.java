@@ -7,7 +7,7 @@ import io.dsfm.ratis.api.call.Answer;
 import io.dsfm.ratis.api.call.UnaryMethod;
 import io.dsfm.ratis.api.forward.Forwarder;
 import io.dsfm.ratis.config.Right;
-import io.dsfm.ratis.node.api.ApiHost;
+import io.dsfm.ratis.network.api.ApiHost;
 import io.dsfm.service.Code;
 import io.dsfm.service.schema.Schema;
 import io.dsfm.service.text.JsonMessages;

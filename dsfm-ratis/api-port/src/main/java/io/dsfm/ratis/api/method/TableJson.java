@@ -10,7 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import io.dsfm.ratis.api.call.Refusal;
-import io.dsfm.ratis.node.api.TableFormat;
+import io.dsfm.ratis.network.api.TableFormat;
 import io.dsfm.ratis.proto.TablePage;
 import io.dsfm.service.Keys;
 import io.dsfm.service.schema.Catalog;

@@ -2,11 +2,11 @@ package io.dsfm.ratis.api.token;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.dsfm.ratis.access.TokenGrant;
-import io.dsfm.ratis.access.TokenVerifier;
-import io.dsfm.ratis.access.TokenVerifier.Denial;
-import io.dsfm.ratis.access.TokenVerifier.Verification;
 import io.dsfm.ratis.api.call.Refusal;
+import io.dsfm.ratis.network.access.TokenGrant;
+import io.dsfm.ratis.network.access.TokenVerifier;
+import io.dsfm.ratis.network.access.TokenVerifier.Denial;
+import io.dsfm.ratis.network.access.TokenVerifier.Verification;
 import io.dsfm.ratis.tls.Caller;
 import io.grpc.Status.Code;
 import java.util.List;

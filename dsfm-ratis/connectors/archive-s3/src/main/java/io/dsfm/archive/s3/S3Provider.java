@@ -1,7 +1,7 @@
 package io.dsfm.archive.s3;
 
 import io.dsfm.ratis.config.ConfigException;
-import io.dsfm.ratis.node.backup.archive.ObjectStore;
+import io.dsfm.ratis.stored.archive.ObjectStore;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.dsfm.archive.s3;
 
-import io.dsfm.ratis.node.backup.archive.ObjectStore;
+import io.dsfm.ratis.stored.archive.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

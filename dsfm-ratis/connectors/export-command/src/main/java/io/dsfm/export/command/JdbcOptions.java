@@ -2,9 +2,9 @@ package io.dsfm.export.command;
 
 import io.dsfm.export.Sink;
 import io.dsfm.export.jdbc.JdbcSink;
+import io.dsfm.ratis.application.jar.ApplicationClassPath;
 import io.dsfm.ratis.cli.CommandException;
 import io.dsfm.ratis.cli.ExitCode;
-import io.dsfm.ratis.jar.ApplicationClassPath;
 import java.sql.Driver;
 import java.sql.SQLException;
 import java.util.Objects;

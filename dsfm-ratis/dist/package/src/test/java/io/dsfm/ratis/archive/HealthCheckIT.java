@@ -18,7 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The image's health check, against each answer that a node can give. */
 final class HealthCheckIT {
 
-    private static final Path DOCKER = Path.of("../../../docker").toAbsolutePath().normalize();
+    private static final Path DOCKER =
+            Path.of("../../../docker").toAbsolutePath().normalize();
 
     @TempDir
     private Path directory;

@@ -9,7 +9,7 @@ import io.dsfm.ratis.config.HostPort;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigWriter;
 import io.dsfm.ratis.harness.process.Polling;
-import io.dsfm.ratis.process.SupervisedProcess;
+import io.dsfm.ratis.support.process.SupervisedProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

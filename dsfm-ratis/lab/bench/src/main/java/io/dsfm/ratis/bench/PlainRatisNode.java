@@ -5,7 +5,7 @@ import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.NodeConfigReader;
 import io.dsfm.ratis.node.NodeStartException;
 import io.dsfm.ratis.node.StateMachineCatalog;
-import io.dsfm.ratis.preflight.VariantCheck;
+import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.ratis.raft.Durability;
 import io.dsfm.ratis.raft.server.RatisSettings;
 import io.dsfm.statemachine.StateMachineProvider;

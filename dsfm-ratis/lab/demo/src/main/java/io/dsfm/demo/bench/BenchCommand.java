@@ -17,7 +17,7 @@ import io.dsfm.ratis.cli.ExitCode;
 import io.dsfm.ratis.cli.OutputFile;
 import io.dsfm.ratis.cluster.ClusterException;
 import io.dsfm.ratis.config.SizeText;
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.sample.matching.flow.GeneratedFlow;
 import io.dsfm.statemachine.testkit.SeededRandom;
 import java.io.IOException;

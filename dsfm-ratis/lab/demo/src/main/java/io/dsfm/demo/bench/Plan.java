@@ -1,6 +1,7 @@
 package io.dsfm.demo.bench;
 
 import io.dsfm.demo.bench.counter.CounterProvider;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.bench.Baseline;
 import io.dsfm.ratis.bench.BenchOptions;
 import io.dsfm.ratis.bench.EntryBounds;
@@ -8,7 +9,6 @@ import io.dsfm.ratis.bench.OptionCheck;
 import io.dsfm.ratis.bench.Schedule;
 import io.dsfm.ratis.bench.Subject;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.raft.Durability;
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.statemachine.StateMachineProvider;

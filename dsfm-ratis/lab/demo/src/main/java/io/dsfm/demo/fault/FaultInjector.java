@@ -11,7 +11,7 @@ import io.dsfm.ratis.harness.process.Polling;
 import io.dsfm.ratis.harness.report.Numbers;
 import io.dsfm.ratis.proto.InstanceStatus;
 import io.dsfm.ratis.proto.Status;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

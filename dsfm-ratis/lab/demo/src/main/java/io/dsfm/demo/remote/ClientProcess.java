@@ -1,6 +1,6 @@
 package io.dsfm.demo.remote;
 
-import static io.dsfm.ratis.process.SupervisedProcess.SIGNAL_TIMEOUT;
+import static io.dsfm.ratis.support.process.SupervisedProcess.SIGNAL_TIMEOUT;
 
 import io.dsfm.demo.check.ResultCodec;
 import io.dsfm.demo.load.OrderEntry;
@@ -8,8 +8,8 @@ import io.dsfm.demo.load.Outstanding;
 import io.dsfm.demo.remote.Frame.Kind;
 import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.cluster.NodeCommandLine;
-import io.dsfm.ratis.process.SupervisedProcess;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.process.SupervisedProcess;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.dsfm.demo.remote;
 
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

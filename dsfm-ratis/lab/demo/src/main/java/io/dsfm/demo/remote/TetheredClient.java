@@ -10,7 +10,7 @@ import io.dsfm.ratis.client.ClientOptions;
 import io.dsfm.ratis.client.GroupClient;
 import io.dsfm.ratis.client.Result;
 import io.dsfm.ratis.config.HostPort;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.EOFException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

@@ -1,7 +1,7 @@
 package io.dsfm.demo.jmh;
 
 import io.dsfm.demo.next.FeeProvider;
-import io.dsfm.ratis.node.upgrade.version.StateTransfer;
+import io.dsfm.ratis.application.version.StateTransfer;
 import io.dsfm.sample.matching.MatchingApplication;
 import io.dsfm.statemachine.StateMachine;
 import java.io.ByteArrayInputStream;

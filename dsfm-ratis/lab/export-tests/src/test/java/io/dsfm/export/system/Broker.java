@@ -1,7 +1,7 @@
 package io.dsfm.export.system;
 
+import io.dsfm.ratis.application.host.JvmFlags;
 import io.dsfm.ratis.cluster.FreePorts;
-import io.dsfm.ratis.host.JvmFlags;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -2,7 +2,7 @@ package io.dsfm.export.system;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dsfm.ratis.process.SupervisedProcess;
+import io.dsfm.ratis.support.process.SupervisedProcess;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;

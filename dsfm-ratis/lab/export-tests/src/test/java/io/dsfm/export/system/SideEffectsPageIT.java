@@ -13,7 +13,7 @@ import io.dsfm.ratis.client.StreamOptions;
 import io.dsfm.ratis.cluster.FreePorts;
 import io.dsfm.ratis.embedded.EmbeddedNode;
 import io.dsfm.ratis.embedded.NodeBuilder;
-import io.dsfm.ratis.node.backup.RecoverableData;
+import io.dsfm.ratis.stored.backup.RecoverableData;
 import io.dsfm.service.Services;
 import io.dsfm.service.client.ServiceCodec;
 import io.dsfm.statemachine.StateMachineProvider;

@@ -29,7 +29,7 @@ public record Fault(Kind kind, MachineCall call, Throwable cause) {
             Pattern.compile("\tat \\S+\\.[^\\s.(]+\\((?:[\\w$.-]+(?::\\d+)?|Native Method|Unknown Source)\\)");
 
     private static final Pattern NOT_APPLICATION = Pattern.compile("(java|jdk|sun|com\\.google\\.protobuf"
-            + "|io\\.dsfm\\.(service|shaded|ratis\\.(core|host|jar|thread|version|node\\.[a-z]+)))\\.");
+            + "|io\\.dsfm\\.(service|shaded|ratis\\.(core|application|support|node\\.[a-z]+)))\\.");
 
     public enum Kind {
         /** The call has lasted for {@code arbiter.stall}. */

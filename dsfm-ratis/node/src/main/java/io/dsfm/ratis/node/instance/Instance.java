@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.core.CheckpointMismatch;
 import io.dsfm.ratis.core.ExecutionException;
@@ -12,12 +13,12 @@ import io.dsfm.ratis.core.VersionException;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Failed;
 import io.dsfm.ratis.node.instance.OutcomeQueue.Rebuilt;
 import io.dsfm.ratis.node.instance.OutcomeQueue.RolledBack;
-import io.dsfm.ratis.node.log.EntryFeed;
-import io.dsfm.ratis.node.log.SlowCallStore;
-import io.dsfm.ratis.thread.Daemons;
-import io.dsfm.ratis.thread.Fatal;
-import io.dsfm.ratis.thread.TaskQueue;
-import io.dsfm.ratis.thread.Wake;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.stored.directory.SlowCallStore;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.support.thread.Fatal;
+import io.dsfm.ratis.support.thread.TaskQueue;
+import io.dsfm.ratis.support.thread.Wake;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

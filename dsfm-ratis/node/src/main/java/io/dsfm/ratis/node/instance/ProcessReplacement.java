@@ -4,7 +4,7 @@ import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.VersionException;
-import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;

@@ -1,13 +1,14 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.application.host.RemoteMachines;
+import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.version.ProviderVersions;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.Replica;
 import io.dsfm.ratis.core.StateDigests;
-import io.dsfm.ratis.node.remote.RemoteMachines;
-import io.dsfm.ratis.node.snapshot.SnapshotFile;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
-import io.dsfm.ratis.node.upgrade.version.ProviderVersions;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.util.List;

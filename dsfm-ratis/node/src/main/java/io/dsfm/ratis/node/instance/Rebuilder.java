@@ -3,7 +3,7 @@ package io.dsfm.ratis.node.instance;
 import io.dsfm.ratis.core.ExecutionException;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.dsfm.ratis.node.instance;
 
+import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
 import java.io.IOException;

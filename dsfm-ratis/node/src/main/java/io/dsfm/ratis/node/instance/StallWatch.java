@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.LimitVote.Standing;
 import io.dsfm.ratis.core.MachineCall;
-import io.dsfm.ratis.thread.Runaways;
+import io.dsfm.ratis.support.thread.Runaways;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

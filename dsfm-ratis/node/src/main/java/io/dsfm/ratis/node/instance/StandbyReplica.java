@@ -2,8 +2,8 @@ package io.dsfm.ratis.node.instance;
 
 import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.node.log.EntryFeed;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.dsfm.ratis.node.monitoring;
 
 import com.codahale.metrics.MetricRegistry;
-import io.dsfm.ratis.metrics.Exposition;
-import io.dsfm.ratis.metrics.NodeMetric;
+import io.dsfm.ratis.support.metrics.Exposition;
+import io.dsfm.ratis.support.metrics.NodeMetric;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryMXBean;

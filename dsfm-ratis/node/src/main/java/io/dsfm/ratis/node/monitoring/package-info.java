@@ -1,4 +1,7 @@
-/** A node's metrics, and the HTTP endpoints for metrics and health. They only read other components. */
+/**
+ * A node's status, metrics, liveness and readiness, and the HTTP endpoints for them. They only read other components,
+ * except for {@code Housekeeping}, which repairs a node whose instances are unhealthy.
+ */
 @NullMarked
 package io.dsfm.ratis.node.monitoring;
 

@@ -16,7 +16,7 @@ import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.InstanceState;
 import io.dsfm.ratis.node.instance.OutcomeQueue;
 import io.dsfm.ratis.node.instance.Progress;
-import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import java.util.List;
 import java.util.concurrent.Executor;
 

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.Owner;
-import io.dsfm.ratis.gateway.OutcomeSink;
+import io.dsfm.ratis.network.gateway.OutcomeSink;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

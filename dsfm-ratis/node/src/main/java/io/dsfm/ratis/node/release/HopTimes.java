@@ -2,7 +2,7 @@ package io.dsfm.ratis.node.release;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.dsfm.ratis.metrics.LatencyHistogram;
+import io.dsfm.ratis.support.metrics.LatencyHistogram;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;

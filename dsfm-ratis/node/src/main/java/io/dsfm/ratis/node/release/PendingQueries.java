@@ -1,6 +1,6 @@
 package io.dsfm.ratis.node.release;
 
-import io.dsfm.ratis.gateway.RefusedException;
+import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -2,11 +2,11 @@ package io.dsfm.ratis.node.release;
 
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.ratis.core.Replica;
-import io.dsfm.ratis.gateway.RefusedException;
+import io.dsfm.ratis.network.gateway.RefusedException;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.instance.QueryWatch.AbandonedQueryException;
 import io.dsfm.ratis.node.instance.RunningQuery;
-import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.RefusalReason;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

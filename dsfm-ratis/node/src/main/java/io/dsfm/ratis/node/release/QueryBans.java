@@ -1,7 +1,7 @@
 package io.dsfm.ratis.node.release;
 
+import io.dsfm.ratis.application.version.OutputText;
 import io.dsfm.ratis.node.instance.Instance;
-import io.dsfm.ratis.node.upgrade.version.OutputText;
 import io.dsfm.statemachine.Digest64;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.core.MachineCall;
 import io.dsfm.ratis.core.Watermark;
 import io.dsfm.ratis.node.instance.LastCalls;
-import io.dsfm.ratis.node.log.EntryFeed;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.LongSupplier;

@@ -6,7 +6,7 @@ import io.dsfm.ratis.core.InputBatch;
 import io.dsfm.ratis.proto.LoggedInput;
 import io.dsfm.ratis.proto.LoggedInputs;
 import io.dsfm.ratis.raft.LogReader;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;

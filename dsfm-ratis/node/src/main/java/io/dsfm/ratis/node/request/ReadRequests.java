@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node.request;
 
-import io.dsfm.ratis.gateway.NodeService.DatedAnswer;
-import io.dsfm.ratis.gateway.RefusedException;
-import io.dsfm.ratis.gateway.StreamSink;
-import io.dsfm.ratis.node.coordination.StalenessProtocol;
-import io.dsfm.ratis.node.election.Leadership;
-import io.dsfm.ratis.node.join.Rivals;
-import io.dsfm.ratis.node.membership.Members;
+import io.dsfm.ratis.network.gateway.NodeService.DatedAnswer;
+import io.dsfm.ratis.network.gateway.RefusedException;
+import io.dsfm.ratis.network.gateway.StreamSink;
+import io.dsfm.ratis.node.group.coordination.StalenessProtocol;
+import io.dsfm.ratis.node.group.election.Leadership;
+import io.dsfm.ratis.node.group.join.Rivals;
+import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.proto.RefusalReason;
 import io.dsfm.ratis.proto.StreamEndReason;

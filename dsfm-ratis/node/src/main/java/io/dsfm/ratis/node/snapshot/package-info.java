@@ -1,6 +1,7 @@
 /**
- * Snapshot files: their format, atomic publication, transfer between nodes and pruning. The subpackage {@code job}
- * takes and loads snapshots, and {@code schedule} decides which node takes one.
+ * Takes snapshots of committed state from this node's instances, and loads snapshots into them. {@code SnapshotTurns}
+ * decides which node pauses for one, and the others fetch it. {@code Eraser} takes snapshots and compacts the log so
+ * that no stored data gets too old.
  */
 @NullMarked
 package io.dsfm.ratis.node.snapshot;

@@ -1,13 +1,14 @@
 package io.dsfm.ratis.node.upgrade;
 
+import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.Builds;
+import io.dsfm.ratis.application.jar.JarStore;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.jar.Variants;
-import io.dsfm.ratis.node.instance.Build;
-import io.dsfm.ratis.node.upgrade.version.Builds;
-import io.dsfm.ratis.peer.Introduction;
-import io.dsfm.ratis.preflight.VariantCheck;
+import io.dsfm.ratis.network.peer.Introduction;
+import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;

@@ -1,7 +1,8 @@
 package io.dsfm.ratis.node.upgrade;
 
-import io.dsfm.ratis.access.MethodSet;
-import io.dsfm.ratis.node.instance.Build;
+import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.JarStore;
+import io.dsfm.ratis.network.access.MethodSet;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,15 +1,15 @@
 package io.dsfm.ratis.node.upgrade;
 
+import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.Fingerprint;
+import io.dsfm.ratis.application.jar.JarStore;
+import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.jar.Fingerprint;
-import io.dsfm.ratis.jar.VariantJar;
-import io.dsfm.ratis.node.instance.Build;
 import io.dsfm.ratis.node.instance.Instance;
 import io.dsfm.ratis.node.release.Execution;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
-import io.dsfm.ratis.node.upgrade.replica.VersionedReplicas;
 import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import java.io.IOException;
 import java.nio.file.Files;

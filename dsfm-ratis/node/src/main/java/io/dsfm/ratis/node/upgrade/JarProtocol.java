@@ -1,13 +1,14 @@
 package io.dsfm.ratis.node.upgrade;
 
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.application.jar.JarStore;
+import io.dsfm.ratis.application.jar.StoredJar;
 import io.dsfm.ratis.core.DeployedJars;
-import io.dsfm.ratis.disk.DiskFault;
-import io.dsfm.ratis.node.upgrade.version.StoredJar;
-import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
-import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.network.peer.PeerMessage;
+import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.support.disk.DiskFault;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

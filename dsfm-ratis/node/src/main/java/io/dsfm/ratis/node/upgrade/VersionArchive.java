@@ -1,12 +1,12 @@
 package io.dsfm.ratis.node.upgrade;
 
 import com.google.protobuf.ByteString;
+import io.dsfm.ratis.application.jar.Fingerprint;
 import io.dsfm.ratis.config.DurableFile;
-import io.dsfm.ratis.jar.Fingerprint;
-import io.dsfm.ratis.node.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.proto.HistoryRequest;
 import io.dsfm.ratis.proto.VersionHistory;
 import io.dsfm.ratis.proto.VersionSchema;
+import io.dsfm.ratis.stored.snapshot.RefusedSnapshotException;
 import io.dsfm.ratis.wire.RateLimitedWarning;
 import io.dsfm.statemachine.SchemaChange;
 import io.dsfm.statemachine.SchemaChange.Impact;

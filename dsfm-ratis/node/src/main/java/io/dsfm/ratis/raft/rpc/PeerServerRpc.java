@@ -1,12 +1,12 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
-import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.network.peer.PeerMessage;
+import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerWiring;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;

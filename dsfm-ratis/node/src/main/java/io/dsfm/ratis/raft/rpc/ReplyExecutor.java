@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.rpc;
 
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;

@@ -1,14 +1,14 @@
 package io.dsfm.ratis.raft.rpc;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.peer.PeerException;
-import io.dsfm.ratis.peer.PeerMessage;
-import io.dsfm.ratis.peer.PeerReceiver;
+import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.network.peer.PeerMessage;
+import io.dsfm.ratis.network.peer.PeerReceiver;
 import io.dsfm.ratis.raft.ElectionGuard;
 import io.dsfm.ratis.raft.GroupTime;
 import io.dsfm.ratis.raft.PeerListener;
 import io.dsfm.ratis.raft.PeerWiring;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.segment;
 
-import io.dsfm.ratis.directory.FileTree;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.disk.DeferredDeletion;
 import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.support.disk.DeferredDeletion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

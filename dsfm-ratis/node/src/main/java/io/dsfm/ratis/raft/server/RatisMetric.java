@@ -1,7 +1,7 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.metrics.MetricFamily;
-import io.dsfm.ratis.metrics.MetricFamily.Kind;
+import io.dsfm.ratis.support.metrics.MetricFamily;
+import io.dsfm.ratis.support.metrics.MetricFamily.Kind;
 
 /** The Ratis metrics that a node exports, with their Ratis names, Prometheus names and help texts. */
 enum RatisMetric {

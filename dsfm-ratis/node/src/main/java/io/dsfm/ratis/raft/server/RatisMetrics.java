@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.metrics.Exposition;
+import io.dsfm.ratis.support.metrics.Exposition;
 import java.util.List;
 import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;

@@ -2,8 +2,7 @@ package io.dsfm.ratis.raft.server;
 
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.metrics.Exposition;
-import io.dsfm.ratis.peer.PeerNetwork;
+import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.raft.Durability;
 import io.dsfm.ratis.raft.LogReader;
 import io.dsfm.ratis.raft.MemberList;
@@ -16,6 +15,7 @@ import io.dsfm.ratis.raft.rpc.PeerRpcType;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.rpc.ReadQuorum;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.support.metrics.Exposition;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.dsfm.ratis.raft.RaftListener;
 import io.dsfm.ratis.raft.rpc.RatisState;
 import io.dsfm.ratis.raft.storage.RaftDirectory;
 import io.dsfm.ratis.raft.storage.SnapshotHandle;
-import io.dsfm.ratis.thread.Fatal;
+import io.dsfm.ratis.support.thread.Fatal;
 import io.dsfm.statemachine.Digest64;
 import java.io.File;
 import java.io.IOException;

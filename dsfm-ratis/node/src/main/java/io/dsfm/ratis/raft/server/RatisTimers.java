@@ -1,6 +1,6 @@
 package io.dsfm.ratis.raft.server;
 
-import io.dsfm.ratis.metrics.MetricFamily.Kind;
+import io.dsfm.ratis.support.metrics.MetricFamily.Kind;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

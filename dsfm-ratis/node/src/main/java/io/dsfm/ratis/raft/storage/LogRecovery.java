@@ -2,9 +2,9 @@ package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.core.Watermark;
-import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
 import io.dsfm.ratis.raft.segment.SegmentSurvey.TornWrite;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

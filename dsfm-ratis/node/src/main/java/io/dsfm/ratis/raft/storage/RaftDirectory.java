@@ -1,8 +1,8 @@
 package io.dsfm.ratis.raft.storage;
 
 import io.dsfm.ratis.core.EntryId;
-import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.raft.segment.SegmentSurvey;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -65,7 +65,7 @@ final class FaultTest {
     @Test
     void theFramesOfAHostProcessReplaceThoseOfTheNode() {
         Fault remote = fault(
-                "boom\n\tat app//com.example.Book.execute(Book.java:3)\n\tat io.dsfm.ratis.host.Host.run(Host.java:1)",
+                "boom\n\tat app//com.example.Book.execute(Book.java:3)\n\tat io.dsfm.ratis.application.host.Host.run(Host.java:1)",
                 0);
 
         assertThat(remote.method()).isEqualTo("Book.execute");

@@ -2,14 +2,14 @@ package io.dsfm.ratis.node.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dsfm.ratis.application.jar.LedgerRelease;
+import io.dsfm.ratis.application.jar.Releases;
+import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.jar.LedgerRelease;
-import io.dsfm.ratis.jar.Releases;
-import io.dsfm.ratis.jar.VariantJar;
 import io.dsfm.ratis.node.TestGroup;
-import io.dsfm.ratis.preflight.VariantCheck;
+import io.dsfm.ratis.node.preflight.VariantCheck;
 import io.dsfm.statemachine.StateMachineProvider;
 import io.dsfm.statemachine.VariantSource;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.raft.server;
 
-import static io.dsfm.ratis.gateway.FakeGroup.eventually;
+import static io.dsfm.ratis.network.gateway.FakeGroup.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dsfm.ratis.disk.DeletedFiles;
+import io.dsfm.ratis.support.disk.DeletedFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

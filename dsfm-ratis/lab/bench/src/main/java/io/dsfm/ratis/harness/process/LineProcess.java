@@ -1,9 +1,9 @@
 package io.dsfm.ratis.harness.process;
 
-import static io.dsfm.ratis.process.SupervisedProcess.SIGNAL_TIMEOUT;
+import static io.dsfm.ratis.support.process.SupervisedProcess.SIGNAL_TIMEOUT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.dsfm.ratis.process.SupervisedProcess;
+import io.dsfm.ratis.support.process.SupervisedProcess;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

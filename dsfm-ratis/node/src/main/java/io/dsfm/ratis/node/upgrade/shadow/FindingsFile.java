@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.StringValue;
+import io.dsfm.ratis.application.jar.ApplicationClassPath;
+import io.dsfm.ratis.application.jar.Variants;
 import io.dsfm.ratis.config.DurableFile;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.ProcessOptions;
-import io.dsfm.ratis.directory.FileTree;
-import io.dsfm.ratis.jar.ApplicationClassPath;
-import io.dsfm.ratis.jar.Variants;
 import io.dsfm.ratis.proto.VersionComparison;
+import io.dsfm.ratis.support.disk.FileTree;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

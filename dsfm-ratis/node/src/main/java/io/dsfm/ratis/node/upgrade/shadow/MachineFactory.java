@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.upgrade.shadow;
 
+import io.dsfm.ratis.application.host.RemoteMachines;
+import io.dsfm.ratis.application.jar.Build;
+import io.dsfm.ratis.application.jar.VariantJar;
 import io.dsfm.ratis.config.InstanceProfile;
 import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.jar.VariantJar;
-import io.dsfm.ratis.node.instance.Build;
-import io.dsfm.ratis.node.remote.RemoteMachines;
 import io.dsfm.statemachine.StateMachine;
 import io.dsfm.statemachine.StateMachineProvider;
 import java.io.IOException;

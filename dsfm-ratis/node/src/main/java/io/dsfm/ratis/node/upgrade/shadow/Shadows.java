@@ -1,11 +1,11 @@
 package io.dsfm.ratis.node.upgrade.shadow;
 
+import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.config.NodeConfig;
-import io.dsfm.ratis.node.instance.Build;
-import io.dsfm.ratis.node.log.EntryFeed;
-import io.dsfm.ratis.node.snapshot.SnapshotStore;
+import io.dsfm.ratis.node.instance.feed.EntryFeed;
 import io.dsfm.ratis.proto.Differences;
 import io.dsfm.ratis.proto.InstanceStatus;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.dsfm.ratis.node.upgrade.shadow;
 
+import io.dsfm.ratis.application.jar.Machines;
 import io.dsfm.ratis.core.MachineLostException;
-import io.dsfm.ratis.node.upgrade.version.Machines;
-import io.dsfm.ratis.thread.Daemons;
-import io.dsfm.ratis.thread.HangDetector;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.support.thread.HangDetector;
 import io.dsfm.statemachine.StateMachine;
 import java.io.IOException;
 import java.io.UncheckedIOException;

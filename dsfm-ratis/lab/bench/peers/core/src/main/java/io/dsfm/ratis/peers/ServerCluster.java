@@ -1,9 +1,9 @@
 package io.dsfm.ratis.peers;
 
-import io.dsfm.ratis.directory.FileTree;
 import io.dsfm.ratis.harness.process.GcLogs;
 import io.dsfm.ratis.harness.process.LineProcess;
 import io.dsfm.ratis.harness.process.ProcessUsage;
+import io.dsfm.ratis.support.disk.FileTree;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.dsfm.ratis.peers.jgroups;
 
 import io.dsfm.ratis.peers.ClusterClient;
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

@@ -1,6 +1,6 @@
 package io.dsfm.ratis.peers.jgroups;
 
-import io.dsfm.ratis.thread.Daemons;
+import io.dsfm.ratis.support.thread.Daemons;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

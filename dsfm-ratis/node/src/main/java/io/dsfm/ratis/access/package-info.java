@@ -1,5 +1,0 @@
-/** Who a caller is, which methods it may call, and what the status shows it. It serves all ports, and knows none. */
-@NullMarked
-package io.dsfm.ratis.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,187 @@
+package io.dsfm.ratis.application.jar;
+
+import io.dsfm.statemachine.Freezable;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.Revertible;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.Transferable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a state machine from a jar, so that every call runs with the jar's context class loader.
+ *
+ * <p>This class has the methods of all capabilities. The empty subclasses declare the two that the core detects with
+ * {@code instanceof}. Any further capability gets an accessor like {@link #transferable}, and no subclass.
+ */
+@SuppressWarnings("try") // close() passes on whatever the application throws
+public class JarMachine implements StateMachine, AutoCloseable {
+
+    private final StateMachine machine;
+    final ContextLoader contextLoader;
+
+    private JarMachine(StateMachine machine, ContextLoader contextLoader) {
+        this.machine = machine;
+        this.contextLoader = contextLoader;
+    }
+
+    /** Wraps {@code machine}. The wrapper is {@link Revertible} and {@link Freezable} if the machine is. */
+    static StateMachine of(StateMachine machine, ContextLoader loader) {
+        if (machine instanceof Revertible) {
+            return machine instanceof Freezable ? new WithBoth(machine, loader) : new WithRollback(machine, loader);
+        }
+        return machine instanceof Freezable ? new WithViews(machine, loader) : new JarMachine(machine, loader);
+    }
+
+    /** Returns the {@link Transferable} capability of any machine, wrapped or not, or null if it has none. */
+    public static @Nullable Transferable transferable(StateMachine any) {
+        if (any instanceof JarMachine wrapper && wrapper.machine instanceof Transferable own) {
+            return wrapper.contextLoader.wrap(Transferable.class, own);
+        }
+        return any instanceof Transferable own ? own : null;
+    }
+
+    /** Whether {@link #onHistoryLost} has an effect on any machine, wrapped or not. */
+    public static boolean handlesLostHistory(StateMachine any) {
+        return any instanceof JarMachine wrapper
+                ? OlderServices.overrides(wrapper.machine) || OlderServices.includes(wrapper.machine)
+                : OlderServices.overrides(any);
+    }
+
+    @Override
+    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+        contextLoader.run(() -> machine.execute(context, input, outputs));
+    }
+
+    @Override
+    public void onTimer(InputContext context, long timerId, Outputs outputs) {
+        contextLoader.run(() -> machine.onTimer(context, timerId, outputs));
+    }
+
+    @Override
+    public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+        contextLoader.run(() -> machine.failInput(context, input, outputs));
+    }
+
+    @Override
+    public void failTimer(InputContext context, long timerId, Outputs outputs) {
+        contextLoader.run(() -> machine.failTimer(context, timerId, outputs));
+    }
+
+    @Override
+    public boolean watchCall() {
+        return machine.watchCall();
+    }
+
+    @Override
+    public void abortCall() {
+        machine.abortCall();
+    }
+
+    @Override
+    public byte[] readTables(ByteBuffer request) {
+        return contextLoader.call(() -> machine.readTables(request));
+    }
+
+    @Override
+    public byte[] query(ByteBuffer query) {
+        return query("", query);
+    }
+
+    @Override
+    public byte[] query(String caller, ByteBuffer query) {
+        return contextLoader.call(() -> machine.query(caller, query));
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+        contextLoader.run(() -> machine.writeSnapshot(out));
+    }
+
+    @Override
+    public void restoreSnapshot(InputStream in) throws IOException {
+        contextLoader.run(() -> machine.restoreSnapshot(in));
+    }
+
+    @Override
+    public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
+        contextLoader.run(() -> machine.restoreSnapshot(specificationVersion, in));
+    }
+
+    @Override
+    public void onActiveVersion(int version) {
+        contextLoader.run(() -> machine.onActiveVersion(version));
+    }
+
+    @Override
+    public void onHistoryLost(long idFloor) {
+        if (OlderServices.includes(machine)) {
+            contextLoader.run(() -> OlderServices.raiseIds(machine, idFloor));
+        } else {
+            contextLoader.run(() -> machine.onHistoryLost(idFloor));
+        }
+    }
+
+    @Override
+    public boolean hasBackgroundWork() {
+        return contextLoader.call(machine::hasBackgroundWork);
+    }
+
+    @Override
+    public long digest() {
+        return contextLoader.call(machine::digest);
+    }
+
+    @Override
+    public String toString() {
+        return machine.getClass().getName();
+    }
+
+    @Override
+    public void close() throws Exception {
+        if (machine instanceof AutoCloseable closeable) {
+            contextLoader.run(closeable::close);
+        }
+    }
+
+    public final void mark(long point) {
+        contextLoader.run(() -> ((Revertible) machine).mark(point));
+    }
+
+    public final void revertTo(long point) {
+        contextLoader.run(() -> ((Revertible) machine).revertTo(point));
+    }
+
+    public final void forgetBefore(long point) {
+        contextLoader.run(() -> ((Revertible) machine).forgetBefore(point));
+    }
+
+    public final Freezable.View freeze() {
+        Freezable.View view =
+                Objects.requireNonNull(contextLoader.call(((Freezable) machine)::freeze), "freeze() returned null");
+        return contextLoader.wrap(Freezable.View.class, view);
+    }
+
+    private static final class WithRollback extends JarMachine implements Revertible {
+        WithRollback(StateMachine machine, ContextLoader loader) {
+            super(machine, loader);
+        }
+    }
+
+    private static final class WithViews extends JarMachine implements Freezable {
+        WithViews(StateMachine machine, ContextLoader loader) {
+            super(machine, loader);
+        }
+    }
+
+    private static final class WithBoth extends JarMachine implements Revertible, Freezable {
+        WithBoth(StateMachine machine, ContextLoader loader) {
+            super(machine, loader);
+        }
+    }
+}

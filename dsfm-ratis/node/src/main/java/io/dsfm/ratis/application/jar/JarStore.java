@@ -1,0 +1,252 @@
+package io.dsfm.ratis.application.jar;
+
+import io.dsfm.ratis.config.Directories;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.DeployedJars;
+import io.dsfm.ratis.proto.DeployRequest;
+import io.dsfm.ratis.support.disk.DiskFault;
+import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Receives, checks, keeps and loads the jars in a node's data directory. It is empty unless deployment is enabled.
+ *
+ * <p>Threading: one thread at a time changes it; any thread may read.
+ */
+public final class JarStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(JarStore.class);
+    private static final String PARTIAL = ".part";
+    private static final long JAR_BYTES_MAX = 1L << 30;
+    /** What a jar must leave free, because the node stops if its log cannot grow. */
+    private static final long RESERVE_BYTES = 64L << 20;
+
+    private static final long PARTIAL_MILLIS = TimeUnit.MINUTES.toMillis(10);
+    private static final long LOAD_SECONDS = 60;
+
+    private final NodeConfig config;
+    private final Path folder;
+    private final List<Jar> all = new CopyOnWriteArrayList<>();
+
+    /** A loaded jar, with a build for each instance. */
+    public record Jar(StoredJar file, long fingerprint, List<Build> builds) {
+
+        public int version() {
+            return file.version();
+        }
+
+        /** Whether this is what {@link DeployedJars} means by {@code jar}. */
+        public boolean is(int version, long jar) {
+            return version() == version && jar == (file.isDeployed() ? fingerprint : DeployedJars.CONFIGURED);
+        }
+    }
+
+    public JarStore(NodeConfig config) {
+        this.config = config;
+        this.folder = config.dataDirectory().resolve(StoredJar.FOLDER);
+    }
+
+    public boolean isEnabled() {
+        return config.network().deploy();
+    }
+
+    /** Loads the stored jars. The data directory must be locked. A damaged jar is later fetched again. */
+    public void open() {
+        try {
+            for (StoredJar file : isEnabled() ? StoredJar.in(config.dataDirectory()) : List.<StoredJar>of()) {
+                try {
+                    file.verify();
+                    load(file);
+                } catch (IOException e) {
+                    LOG.warn("ignoring a stored jar: {}", e.getMessage());
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public List<Jar> all() {
+        return all;
+    }
+
+    public Optional<Jar> find(int version, long jar) {
+        return all.stream().filter(each -> each.is(version, jar)).findFirst();
+    }
+
+    public boolean hasDeployed(int version) {
+        return all.stream()
+                .anyMatch(jar -> jar.version() == version && jar.file().isDeployed());
+    }
+
+    public Optional<Jar> find(String sha256) {
+        return all.stream()
+                .filter(each -> each.file().isDeployed() && each.file().sha256().equals(sha256))
+                .findFirst();
+    }
+
+    Path partial(String sha256) throws IOException {
+        if (!sha256.matches("[0-9a-f]{64}")) {
+            throw new IOException("invalid SHA-256; accepted: 64 lowercase hexadecimal digits");
+        }
+        return Directories.create(folder).resolve(sha256 + PARTIAL);
+    }
+
+    /** Appends a chunk if it is the next one, and returns the offset at which the sender must continue. */
+    public long append(DeployRequest chunk) throws IOException {
+        Path file = partial(chunk.getSha256());
+        long size = chunk.getSizeBytes();
+        if (size > JAR_BYTES_MAX || chunk.getOffset() + chunk.getData().size() > size) {
+            throw new IOException("the jar is too large: sizeBytes=" + size + ", accepted: up to " + JAR_BYTES_MAX);
+        }
+        try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+            requireRoom(size - out.length());
+            if (chunk.getOffset() == out.length()) {
+                out.seek(out.length());
+                out.write(chunk.getData().toByteArray());
+            }
+            return out.length();
+        } catch (IOException e) {
+            Files.deleteIfExists(file);
+            throw new IOException(DiskFault.explain("cannot store the jar in " + folder, e), e);
+        }
+    }
+
+    private void requireRoom(long bytes) throws IOException {
+        long free = folder.toFile().getUsableSpace();
+        if (free < bytes + RESERVE_BYTES) {
+            throw new IOException(
+                    "the disk is too full: freeBytes=" + free + ", neededBytes=" + (bytes + RESERVE_BYTES));
+        }
+    }
+
+    /** Keeps a copy of the configured jar, in place of an earlier copy of its version. */
+    public void copy(Path configured, int version) throws IOException, InterruptedException {
+        Jar earlier = find(version, DeployedJars.CONFIGURED).orElse(null);
+        if (earlier != null) {
+            if (earlier.fingerprint() == Fingerprint.ofContent(configured)) {
+                return;
+            }
+            remove(earlier);
+        }
+        String sha256 = StoredJar.sha256(configured);
+        Path partial = partial(sha256);
+        requireRoom(Files.size(configured));
+        Files.copy(configured, partial, StandardCopyOption.REPLACE_EXISTING);
+        complete(sha256, false);
+    }
+
+    /** Verifies a received file, tries it, and makes it durable. Returns an earlier jar with the same content, if any. */
+    public Jar complete(String sha256, boolean isDeployed) throws IOException, InterruptedException {
+        Path partial = partial(sha256);
+        try {
+            if (!StoredJar.sha256(partial).equals(sha256)) {
+                throw new IOException("the received jar does not have the announced SHA-256; send it again");
+            }
+            int version = tryInTime(partial);
+            Optional<Jar> same = find(version, isDeployed ? Fingerprint.ofContent(partial) : DeployedJars.CONFIGURED);
+            if (same.isPresent()) {
+                return same.get();
+            }
+            StoredJar file = StoredJar.of(config.dataDirectory(), version, isDeployed, sha256);
+            DurableFile.force(partial);
+            Files.move(partial, file.file(), StandardCopyOption.ATOMIC_MOVE);
+            DurableFile.force(folder);
+            DurableFile.force(config.dataDirectory());
+            return load(file);
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private int tryInTime(Path file) throws IOException, InterruptedException {
+        FutureTask<Integer> trial = new FutureTask<>(() -> tryOut(file));
+        Daemons.start("jar-trial", trial);
+        try {
+            return trial.get(LOAD_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new IOException("the jar's state machine did not start within " + LOAD_SECONDS + " s", e);
+        } catch (ExecutionException e) {
+            Throwable root = DiskFault.rootCause(e);
+            String what = String.valueOf(root.getMessage()).matches("(?si).*class file (major )?version.*")
+                    ? "the jar needs a newer Java; compile it with '--release "
+                            + Runtime.version().feature() + "'"
+                    : e.getCause() instanceof IOException cause
+                            ? String.valueOf(cause.getMessage())
+                            : "the jar's state machine cannot be created: " + root;
+            throw new IOException(DiskFault.explain(what, e).replace("jar=" + file + ", ", ""));
+        } finally {
+            trial.cancel(true);
+        }
+    }
+
+    /** Checks that every instance could run the jar, and returns its version. */
+    private int tryOut(Path file) throws IOException {
+        if (config.fullInstances().stream().anyMatch(InstanceProfile::hasProgram)) {
+            throw new IOException(
+                    "an instance runs an external command, which a jar cannot replace; upgrade through 'variants'");
+        }
+        SortedSet<Integer> versions = new TreeSet<>();
+        for (InstanceProfile own : config.fullInstances()) {
+            StateMachineProvider build = VariantJar.open(file, config.application(), own.variant());
+            if (build.requiredOutputBytes() > config.limits().outputBytes()) {
+                throw new IOException("the jar needs 'limits.output-bytes' of at least " + build.requiredOutputBytes());
+            }
+            versions.add(build.specificationVersion());
+            Machines.close(build.create(own.settings()));
+        }
+        if (versions.size() > 1 || versions.first() < 1) {
+            throw new IOException(
+                    "the jar's variants have the versions " + versions + "; accepted: one version, from 1");
+        }
+        return versions.first();
+    }
+
+    private Jar load(StoredJar file) throws IOException {
+        List<Build> builds = new ArrayList<>();
+        for (InstanceProfile own : config.fullInstances()) {
+            InstanceProfile profile =
+                    own.from(file.file()).named(own.name().isEmpty() ? "v" + file.version() : own.name());
+            builds.add(new Build(profile, file.open(config.application(), own.variant())));
+        }
+        Jar jar = new Jar(file, Fingerprint.ofContent(file.file()), builds);
+        all.add(jar);
+        return jar;
+    }
+
+    /** Leaves the class loaders open, because a later version may have taken over objects of their classes. */
+    public void remove(Jar jar) throws IOException {
+        all.remove(jar);
+        Files.deleteIfExists(jar.file().file());
+        LOG.info("deleted a jar that is no longer needed: file={}", jar.file().file());
+    }
+
+    public void removeStalePartials() throws IOException {
+        for (Path file : FileTree.list(Directories.create(folder), "*" + PARTIAL)) {
+            if (System.currentTimeMillis() - file.toFile().lastModified() > PARTIAL_MILLIS) {
+                Files.delete(file);
+            }
+        }
+    }
+}

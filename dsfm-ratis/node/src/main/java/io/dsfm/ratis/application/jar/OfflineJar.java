@@ -1,0 +1,59 @@
+package io.dsfm.ratis.application.jar;
+
+import io.dsfm.ratis.config.Directories;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Keeps a jar of each configured version on a node without deployment, for backups and archives. The node never loads them. */
+public final class OfflineJar {
+    private OfflineJar() {}
+
+    /** Copies the first build of each version, and deletes all other copies but those of earlier versions in the log. */
+    public static void keep(List<StateMachineProvider> builds, Set<Integer> versionsOfLog, Path directory)
+            throws IOException {
+        List<StoredJar> earlier = StoredJar.in(directory);
+        if (earlier.stream().anyMatch(StoredJar::isDeployed)) {
+            return;
+        }
+        Map<Integer, StoredJar> kept = new HashMap<>();
+        for (StateMachineProvider build : builds) {
+            boolean isEmbedded = !(build instanceof VariantJar)
+                    && build.hostedClass().getClassLoader() == OfflineJar.class.getClassLoader();
+            List<Path> files = isEmbedded
+                    ? List.of()
+                    : List.copyOf(Fingerprint.ofContents(build).keySet());
+            if (files.size() == 1
+                    && Files.isRegularFile(files.get(0))
+                    && !kept.containsKey(build.specificationVersion())) {
+                kept.put(build.specificationVersion(), copy(files.get(0), build.specificationVersion(), directory));
+            }
+        }
+        for (StoredJar old : earlier) {
+            boolean isOnlyCopy = versionsOfLog.contains(old.version()) && !kept.containsKey(old.version());
+            if (!kept.containsValue(old) && !isOnlyCopy) {
+                Files.delete(old.file());
+            }
+        }
+    }
+
+    private static StoredJar copy(Path jar, int version, Path directory) throws IOException {
+        StoredJar copy = StoredJar.of(directory, version, false, StoredJar.sha256(jar));
+        // The log needs the disk more.
+        if (!Files.exists(copy.file()) && directory.toFile().getUsableSpace() >= 10 * Files.size(jar)) {
+            Path partial =
+                    Directories.create(directory.resolve(StoredJar.FOLDER)).resolve("configured.part");
+            Files.copy(jar, partial, StandardCopyOption.REPLACE_EXISTING);
+            DurableFile.force(partial);
+            Files.move(partial, copy.file(), StandardCopyOption.ATOMIC_MOVE);
+        }
+        return copy;
+    }
+}

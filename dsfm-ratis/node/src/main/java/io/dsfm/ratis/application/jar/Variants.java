@@ -1,0 +1,106 @@
+package io.dsfm.ratis.application.jar;
+
+import io.dsfm.statemachine.StateMachineProvider;
+import io.dsfm.statemachine.VariantSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Finds the variants that are installed. */
+public final class Variants {
+
+    private Variants() {}
+
+    /**
+     * Returns the providers on the application's class path, then those on this program's, and then the variants
+     * that their {@link VariantSource}s supply. If both class paths have the same variant, the application's wins.
+     *
+     * @throws java.util.ServiceConfigurationError if a provider cannot be loaded, or a source rejects a variant
+     */
+    public static List<StateMachineProvider> all() {
+        return all(ApplicationClassPath.ofProcess());
+    }
+
+    /** Like {@link #all()}, but reads the application's jars again, in a new class loader. */
+    public static List<StateMachineProvider> reloaded() {
+        return all(new ApplicationClassPath(System.getProperty(ApplicationClassPath.PROPERTY, "")));
+    }
+
+    /** Like {@link #all()}, for another class path. The application's variants are {@link VariantJar}s. */
+    public static List<StateMachineProvider> all(ApplicationClassPath application) {
+        OlderBudgets.requireValid();
+        ClassLoader own = application.loader().orElse(null);
+        List<StateMachineProvider> all = new ArrayList<>();
+        for (StateMachineProvider provider : application.services(StateMachineProvider.class)) {
+            all.add(
+                    own != null && own.equals(provider.getClass().getClassLoader())
+                            ? new VariantJar(provider, new ContextLoader(own), false)
+                            : provider);
+        }
+        Set<String> ofApplication = new HashSet<>();
+        if (own != null) {
+            for (StateMachineProvider provider : VariantSources.variants(own)) {
+                all.add(new VariantJar(provider, new ContextLoader(own), true));
+                ofApplication.add(nameOf(provider));
+            }
+        }
+        ClassLoader program = Objects.requireNonNullElse(
+                Thread.currentThread().getContextClassLoader(), ClassLoader.getSystemClassLoader());
+        VariantSources.variants(program).stream()
+                .filter(provider -> !ofApplication.contains(nameOf(provider)))
+                .forEach(all::add);
+        return List.copyOf(all);
+    }
+
+    static String nameOf(StateMachineProvider provider) {
+        return provider.application() + "/" + provider.variant();
+    }
+
+    /**
+     * Whether a {@link VariantSource} in a jar or on the application's class path supplied the provider. Its {@linkplain
+     * #classOf class} then belongs to a library, and says nothing about where the application's code is.
+     */
+    public static boolean isFromSource(StateMachineProvider provider) {
+        return provider instanceof VariantJar wrapper && wrapper.isFromSource();
+    }
+
+    /**
+     * Loads those classes of a build that the running build has needed so far, so that its first inputs do not wait for
+     * them. Does nothing unless both come from a jar or from the application's class path.
+     */
+    public static void preload(StateMachineProvider next, StateMachineProvider running) {
+        if (next instanceof VariantJar target
+                && running instanceof VariantJar model
+                && target.loader() instanceof BuildLoader loader
+                && model.loader() instanceof BuildLoader other) {
+            loader.preloadLike(other);
+        }
+    }
+
+    /** Returns the class that the application wrote for a provider. */
+    public static Class<?> classOf(StateMachineProvider provider) {
+        return provider instanceof VariantJar wrapper ? wrapper.providerClass() : provider.getClass();
+    }
+
+    /**
+     * Returns the variant's provider.
+     *
+     * @param jar the jar to load it from; empty for the class path
+     * @throws IOException if the variant is not found
+     */
+    public static StateMachineProvider find(String application, String variant, String jar) throws IOException {
+        if (!jar.isEmpty()) {
+            return VariantJar.open(Path.of(jar), application, variant);
+        }
+        for (StateMachineProvider provider : all()) {
+            if (provider.application().equals(application) && provider.variant().equals(variant)) {
+                return provider;
+            }
+        }
+        throw new IOException("no such variant on the class path: application=" + application + ", variant=" + variant);
+    }
+}

@@ -1,0 +1,61 @@
+package io.dsfm.ratis.application.version;
+
+import io.dsfm.statemachine.TextFormat;
+import io.dsfm.statemachine.VersionDifference.Event;
+import io.dsfm.statemachine.VersionDifference.Given;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Describes how two outputs differ, so that similar differences can be grouped by name. */
+final class DifferenceKinds {
+
+    private DifferenceKinds() {}
+
+    /** Maps each event type that differs to a prefix that says how: "no ", "other " or "new ". */
+    static Map<String, String> events(Given earlier, Given later, TextFormat format) {
+        Map<Integer, List<ByteBuffer>> before = byType(earlier);
+        Map<Integer, List<ByteBuffer>> after = byType(later);
+        Map<String, String> found = new LinkedHashMap<>();
+        before.forEach((type, events) -> {
+            List<ByteBuffer> others = after.getOrDefault(type, List.of());
+            if (!events.equals(others)) {
+                found.put(name(type, format), others.isEmpty() ? "no " : "other ");
+            }
+        });
+        after.forEach((type, events) -> {
+            if (!before.containsKey(type)) {
+                found.put(name(type, format), "new ");
+            }
+        });
+        return found;
+    }
+
+    /** Returns a short description, such as {@code reply, new fee}. */
+    static String describe(Given earlier, Given later, Map<String, String> events) {
+        List<String> parts = new ArrayList<>();
+        if (!Arrays.equals(earlier.reply(), later.reply())) {
+            parts.add("reply");
+        }
+        events.forEach((type, change) -> parts.add(change + type));
+        if (!earlier.timers().equals(later.timers())) {
+            parts.add("timers");
+        }
+        return parts.isEmpty() ? "order of events" : String.join(", ", parts);
+    }
+
+    static String name(int type, TextFormat format) {
+        return OutputText.line(() -> format.formatEventType(type));
+    }
+
+    private static Map<Integer, List<ByteBuffer>> byType(Given given) {
+        Map<Integer, List<ByteBuffer>> byType = new LinkedHashMap<>();
+        for (Event event : given.events()) {
+            byType.computeIfAbsent(event.type(), type -> new ArrayList<>()).add(ByteBuffer.wrap(event.bytes()));
+        }
+        return byType;
+    }
+}

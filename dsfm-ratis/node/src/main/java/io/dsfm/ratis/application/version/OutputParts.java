@@ -1,0 +1,44 @@
+package io.dsfm.ratis.application.version;
+
+import io.dsfm.ratis.core.Output;
+import io.dsfm.ratis.core.OutputReader;
+import io.dsfm.statemachine.VersionDifference.Event;
+import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.TimerChange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Decodes an output into its reply, events and timer changes. */
+public final class OutputParts {
+
+    private OutputParts() {}
+
+    public static Given read(byte[] output) {
+        OutputReader reader = new OutputReader(output);
+        byte[] reply = bytes(reader.reply());
+        List<Event> events = new ArrayList<>(reader.eventCount());
+        for (int i = 0; i < reader.eventCount(); i++) {
+            reader.nextEvent((type, payload) -> events.add(new Event(type, bytes(payload))));
+        }
+        List<TimerChange> timers = new ArrayList<>();
+        reader.timers(new Output.Timers() {
+            @Override
+            public void schedule(long timerId, long deadlineNanos) {
+                timers.add(new TimerChange(timerId, true, deadlineNanos));
+            }
+
+            @Override
+            public void cancel(long timerId) {
+                timers.add(new TimerChange(timerId, false, 0));
+            }
+        });
+        return new Given(reply, events, timers);
+    }
+
+    static byte[] bytes(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.duplicate().get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,172 @@
+package io.dsfm.ratis.application.version;
+
+import io.dsfm.ratis.core.CopiedContext;
+import io.dsfm.ratis.core.Output;
+import io.dsfm.statemachine.InputContext;
+import io.dsfm.statemachine.Outputs;
+import io.dsfm.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delegates to a first state machine and mirrors every input to a second one. The second machine's outputs and
+ * exceptions are visible only through {@link #last}.
+ *
+ * <p>Threading: one thread.
+ */
+final class PairedMachine implements StateMachine {
+
+    private final StateMachine first;
+    private final int secondVersion;
+    private final int outputBytesMax;
+    /** Replaced together with the second machine, since an abandoned machine may still write to it. */
+    private Output output;
+
+    private @Nullable StateMachine second;
+    private @Nullable Execution last;
+
+    /** Whether the last timer was a step of the first machine's background work, which is not mirrored. */
+    boolean wasStep;
+
+    /**
+     * The second machine's execution of an input.
+     *
+     * @param input the payload; null for a timer
+     * @param output the encoded output; null if the machine threw
+     * @param thrown the exception, or the cause of a fallback output; otherwise null
+     */
+    record Execution(
+            String caller,
+            @Nullable ByteBuffer input,
+            byte @Nullable [] output,
+            @Nullable Throwable thrown) {}
+
+    PairedMachine(StateMachine first, int secondVersion, int outputBytesMax) {
+        this.secondVersion = secondVersion;
+        this.first = first;
+        this.outputBytesMax = outputBytesMax;
+        this.output = new Output(outputBytesMax, Output.Timers.IGNORED);
+    }
+
+    /** Returns the machine whose outputs are authoritative. */
+    StateMachine first() {
+        return first;
+    }
+
+    /** Sets the machine to mirror inputs to, or null for none. */
+    void second(@Nullable StateMachine machine) {
+        second = machine;
+        output = new Output(outputBytesMax, Output.Timers.IGNORED);
+        last = null;
+    }
+
+    @Nullable
+    StateMachine second() {
+        return second;
+    }
+
+    /** Returns the second machine's execution of the last input, or null if it did not execute it. */
+    @Nullable
+    Execution last() {
+        return last;
+    }
+
+    @Override
+    public void execute(InputContext context, ByteBuffer input, Outputs outputs) {
+        ByteBuffer copy = input.slice();
+        first.execute(context, input, outputs);
+        last = mirror(context.caller(), copy, machine -> machine.execute(forSecond(context), copy.slice(), output));
+    }
+
+    @Override
+    public void onTimer(InputContext context, long timerId, Outputs outputs) {
+        wasStep = timerId == BACKGROUND_TIMER_ID && first.hasBackgroundWork();
+        first.onTimer(context, timerId, outputs);
+        last = wasStep ? null : mirror("", null, machine -> machine.onTimer(forSecond(context), timerId, output));
+    }
+
+    @Override
+    public void failInput(InputContext context, ByteBuffer input, Outputs outputs) {
+        first.failInput(context, input, outputs);
+        last = null; // there is nothing to compare, and the second machine might hang
+    }
+
+    @Override
+    public void failTimer(InputContext context, long timerId, Outputs outputs) {
+        wasStep = timerId == BACKGROUND_TIMER_ID && first.hasBackgroundWork();
+        first.failTimer(context, timerId, outputs);
+        last = null;
+    }
+
+    /** The log has no steps for the second machine, so it takes them all before it is compared. */
+    void finishBackgroundWork(StateMachine machine, InputContext context) {
+        while (machine.hasBackgroundWork()) {
+            output.begin(false);
+            machine.onTimer(forSecond(context), BACKGROUND_TIMER_ID, output);
+        }
+    }
+
+    private InputContext forSecond(InputContext context) {
+        return new CopiedContext(
+                context.index(),
+                context.sequence(),
+                context.timestampNanos(),
+                context.clientId(),
+                context.caller(),
+                context.isReplay(),
+                secondVersion);
+    }
+
+    private @Nullable Execution mirror(String caller, @Nullable ByteBuffer input, Consumer<StateMachine> call) {
+        if (second == null) {
+            return null;
+        }
+        output.begin(input != null);
+        try {
+            call.accept(second);
+            return new Execution(caller, input, output.end(), output.failure());
+        } catch (Throwable e) {
+            return new Execution(caller, input, null, e);
+        }
+    }
+
+    @Override
+    public byte[] query(ByteBuffer query) {
+        return first.query(query);
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+        first.writeSnapshot(out);
+    }
+
+    @Override
+    public void restoreSnapshot(InputStream in) throws IOException {
+        first.restoreSnapshot(in);
+    }
+
+    @Override
+    public void restoreSnapshot(int specificationVersion, InputStream in) throws IOException {
+        first.restoreSnapshot(specificationVersion, in);
+    }
+
+    @Override
+    public void onHistoryLost(long idFloor) {
+        first.onHistoryLost(idFloor);
+        mirror("", null, machine -> machine.onHistoryLost(idFloor));
+    }
+
+    @Override
+    public boolean hasBackgroundWork() {
+        return first.hasBackgroundWork();
+    }
+
+    @Override
+    public long digest() {
+        return first.digest();
+    }
+}

@@ -1,0 +1,272 @@
+package io.dsfm.ratis.application.version;
+
+import io.dsfm.ratis.application.jar.Builds;
+import io.dsfm.ratis.application.jar.Machines;
+import io.dsfm.ratis.application.version.Findings.Compared;
+import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.KeyStorage;
+import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeKind;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.RestoreFailure;
+import io.dsfm.ratis.core.StateDigests;
+import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.Versions;
+import io.dsfm.statemachine.StateMachine;
+import io.dsfm.statemachine.VersionDifference;
+import io.dsfm.statemachine.VersionDifference.Given;
+import io.dsfm.statemachine.VersionDifference.Intent;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes a log on the group's current (earlier) version and compares a later version on every input. After a
+ * difference, the later version is restored from the earlier one's state, so that one difference does not cause more.
+ *
+ * <p>Threading: one thread.
+ *
+ * <p>Failure: any failure of the later version is a finding. A failure of the earlier version propagates as
+ * {@link io.dsfm.ratis.core.ExecutionException} or {@link MachineLostException}. A {@link VersionException} means that
+ * the group has switched to another version. The pair is unusable after any of these exceptions.
+ */
+public final class VersionPair implements AutoCloseable {
+
+    private static final long RETRY_NANOS_MIN = 500_000_000L;
+    private static final long RETRY_NANOS_MAX = 60_000_000_000L;
+
+    private final ComparedVersions versions;
+    private final PairedMachine machine;
+    private final Replica replica;
+    private final Supplier<StateMachine> later;
+    private final Findings findings;
+    private final BiConsumer<String, List<String>> newKinds;
+    private final LongSupplier nanoClock;
+    private RecentInputs recent = new RecentInputs(true);
+    /** Inputs through this sequence were compared in an earlier run. */
+    private long comparedThrough;
+
+    /** Records a lost host process. Deferred until a new one runs, since the node may just be shutting down. */
+    private Runnable lastLoss = () -> {};
+
+    private byte @Nullable [] earlierSchema;
+    private volatile boolean isRestoring;
+    private boolean isStale = true;
+    private long retryNanos;
+    private long backoffNanos;
+
+    /**
+     * Creates a pair.
+     *
+     * @param earlier a new machine of the baseline build; the pair closes it, and the later version's machines
+     * @param later creates machines of the later version in their initial state
+     * @param newKinds receives each new kind of difference, with a recording of the inputs that led to it
+     * @param nanoClock times the backoff between attempts to restore the later version
+     */
+    public VersionPair(
+            ComparedVersions versions,
+            StateMachine earlier,
+            Supplier<StateMachine> later,
+            int outputBytesMax,
+            KeyStorage keys,
+            Findings findings,
+            BiConsumer<String, List<String>> newKinds,
+            LongSupplier nanoClock) {
+        this.versions = versions;
+        this.machine = new PairedMachine(
+                Builds.at(versions.earlierVersion(), versions.earlier(), earlier),
+                versions.laterVersion(),
+                outputBytesMax);
+        this.replica = new Replica(machine, versions.earlierVersion(), new NoVersionChanges(), outputBytesMax, keys);
+        replica.digests(StateDigests.NONE);
+        this.later = later;
+        this.findings = findings;
+        this.newKinds = newKinds;
+        this.nanoClock = nanoClock;
+        this.retryNanos = nanoClock.getAsLong();
+    }
+
+    /**
+     * Refuses all version changes. If the log later shows that a change took effect, the replica throws
+     * {@link VersionException}.
+     */
+    private static final class NoVersionChanges implements Versions {
+        @Override
+        public StateMachine create(int version) {
+            throw new VersionException(version);
+        }
+
+        @Override
+        public StateMachine convert(StateMachine present, int from, int to) throws IOException {
+            throw new IOException("a comparison does not change versions");
+        }
+    }
+
+    /** Returns the replica of the earlier version, which tracks the group's state. */
+    public Replica replica() {
+        return replica;
+    }
+
+    /**
+     * Call after restoring the replica from a snapshot. The later version gets that state before the next comparison.
+     *
+     * @param alreadyCompared the last sequence compared in an earlier run; 0 for none
+     */
+    public void onRestored(long alreadyCompared) {
+        dropLater();
+        isStale = true;
+        comparedThrough = alreadyCompared;
+        recent = new RecentInputs(replica.sequence() == 0);
+    }
+
+    /** Returns the first checkpoint that the earlier version's outputs do not match, or null. */
+    public @Nullable CheckpointMismatch execute(InputBatch batch) {
+        return execute(batch, Long.MAX_VALUE);
+    }
+
+    /** Like {@link #execute(InputBatch)}, but stops after {@code throughSequence}, which must lie ahead. */
+    public @Nullable CheckpointMismatch execute(InputBatch batch, long throughSequence) {
+        restoreIfStale();
+        return replica.execute(batch, throughSequence, this::onOutcome);
+    }
+
+    public boolean isComparing() {
+        return machine.second() != null;
+    }
+
+    /** Whether the later version is being restored from the earlier one's state. Any thread may ask. */
+    public boolean isRestoring() {
+        return isRestoring;
+    }
+
+    private void restoreIfStale() {
+        boolean isWanted = isStale && replica.sequence() >= comparedThrough;
+        if (!isWanted || nanoClock.getAsLong() - retryNanos < 0) {
+            return;
+        }
+        isRestoring = true;
+        StateMachine next = machine.second();
+        machine.second(null);
+        try {
+            next = next == null ? later.get() : next;
+            StateTransfer.run(
+                    machine.first(), versions.earlierVersion(), versions.later(), next, versions.laterVersion());
+            machine.finishBackgroundWork(next, replica.context());
+            machine.second(next);
+            isStale = false;
+            backoffNanos = 0;
+            findings.onRestored();
+            findings.onStalled("");
+            lastLoss.run();
+            lastLoss = () -> {};
+        } catch (StateTransfer.SourceException e) {
+            throw new MachineLostException("cannot snapshot the earlier version: " + e.getMessage(), e);
+        } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError | StackOverflowError e) {
+            backoffNanos = Math.min(Math.max(2 * backoffNanos, RETRY_NANOS_MIN), RETRY_NANOS_MAX);
+            retryNanos = nanoClock.getAsLong() + backoffNanos;
+            findings.onStalled("cannot restore the state of version " + versions.earlierVersion() + ": "
+                    + RestoreFailure.describe(e));
+        } finally {
+            if (!isComparing()) {
+                Machines.close(next);
+            }
+            isRestoring = false;
+        }
+    }
+
+    private void dropLater() {
+        Machines.close(machine.second());
+        machine.second(null);
+    }
+
+    /** Closes both versions' machines. Call it once. */
+    @Override
+    public void close() {
+        dropLater();
+        Machines.close(machine.first());
+        replica.close();
+    }
+
+    private void onOutcome(Outcome outcome) {
+        if (!outcome.isNewResult() || (outcome.kind() == OutcomeKind.TIMER_FIRED && machine.wasStep)) {
+            return;
+        }
+        Response answer = Objects.requireNonNull(outcome.response());
+        PairedMachine.Execution execution = machine.last();
+        if (execution == null) {
+            if (answer.sequence() > comparedThrough) {
+                findings.onSkipped(1);
+            }
+            restoreIfStale();
+            return;
+        }
+        recent.add(answer.index(), answer.timestampNanos(), outcome.clientId(), execution.caller(), execution.input());
+        Compared compared = new Compared(
+                answer.sequence(), answer.timestampNanos(), outcome.clientId(), outcome.number(), execution.input());
+        Given earlier = OutputParts.read(answer.output());
+        byte[] output = execution.output();
+        if (output == null) {
+            onThrown(compared, earlier, Objects.requireNonNull(execution.thrown()));
+        } else if (execution.thrown() != null && !outcome.isFallback()) {
+            findings.onFailure(compared, earlier, "it fails", execution.thrown().toString());
+            resetLater();
+        } else {
+            boolean isFix = outcome.isFallback() && execution.thrown() == null;
+            if (!Arrays.equals(output, answer.output())) {
+                onDifference(compared, earlier, OutputParts.read(output), isFix);
+                return;
+            }
+            findings.onSame(compared, earlier);
+            if (isFix) { // a timer can change the state without any output
+                resetLater();
+            }
+        }
+    }
+
+    private void resetLater() {
+        isStale = true;
+        restoreIfStale();
+    }
+
+    private void onThrown(Compared compared, Given earlier, Throwable thrown) {
+        if (thrown instanceof MachineLostException) {
+            String why = String.valueOf(thrown.getMessage());
+            lastLoss = () -> findings.onFailure(compared, earlier, "its process is lost", why);
+        } else {
+            findings.onFailure(compared, earlier, "it throws", thrown.toString());
+        }
+        dropLater(); // so that a new machine is created
+        resetLater();
+    }
+
+    /** Records a difference. It is a fix, and always intended, if only the earlier version failed on the input. */
+    private void onDifference(Compared compared, Given earlier, Given given, boolean isFix) {
+        byte[] input = compared.input() == null ? new byte[0] : OutputParts.bytes(compared.input());
+        VersionDifference difference = new VersionDifference(
+                versions.earlierVersion(), compared.input() == null, compared.number(), input, earlier, given);
+        Intent intent;
+        String failure = "";
+        try {
+            earlierSchema = earlierSchema == null ? versions.earlier().schema() : earlierSchema;
+            intent = isFix ? Intent.INTENDED : versions.later().intentOf(difference, earlierSchema);
+        } catch (RuntimeException | Error e) {
+            intent = Intent.UNINTENDED;
+            failure = "intentOf throws " + e;
+        }
+        String kind = findings.onDifference(compared, earlier, given, intent, failure);
+        if (kind != null && intent == Intent.UNINTENDED) {
+            newKinds.accept(kind, recent.recording());
+        }
+        if (intent != Intent.INTENDED_AND_CONTAINED) {
+            resetLater();
+        }
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The node's client port: Netty, framing, handshakes and per-client limits. It makes no decisions about inputs or
- * results, knows nothing of Raft, and reaches the node only through {@link io.dsfm.ratis.gateway.NodeService}.
- */
-@NullMarked
-package io.dsfm.ratis.gateway;
-
-import org.jspecify.annotations.NullMarked;

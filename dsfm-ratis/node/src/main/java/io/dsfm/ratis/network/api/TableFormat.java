@@ -1,0 +1,45 @@
+package io.dsfm.ratis.network.api;
+
+import io.dsfm.ratis.proto.TableInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Converts keys and rows to and from JSON, given the types in a {@link TableInfo}. Threading: one thread. */
+public interface TableFormat {
+    /** The name under which pending timers are read. */
+    String TIMERS = "$timers";
+
+    /**
+     * Encodes a key or a prefix. A tuple is a JSON array, and any other key is plain text.
+     *
+     * @throws IllegalArgumentException with the text and what is accepted
+     */
+    byte[] parseKey(String keyType, String text, boolean isPrefix);
+
+    String key(String keyType, byte[] key);
+
+    String row(String rowType, byte[] row);
+
+    /** Returns each field's name and whether it is a number; nothing if the type's JSON is not an object of its fields. */
+    Map<String, Boolean> columns(String rowType);
+
+    /** Returns the {@link #columns} that hold a {@code google.protobuf.Value}, which may be any JSON value. */
+    Set<String> freeFormColumns(String rowType);
+
+    /** Finds a table, or throws {@link IllegalArgumentException}. */
+    static TableInfo find(List<TableInfo> tables, String name) {
+        if (name.equals(TIMERS)) {
+            return TableInfo.newBuilder()
+                    .setName(name)
+                    .setKeyType("(time,long)")
+                    .setRowType("google.protobuf.Any")
+                    .build();
+        }
+        List<String> names = tables.stream().map(TableInfo::getName).toList();
+        if (!names.contains(name)) {
+            throw new IllegalArgumentException("no such table: table=" + name + ", accepted: " + names);
+        }
+        return tables.get(names.indexOf(name));
+    }
+}

@@ -1,0 +1,131 @@
+package io.dsfm.ratis.network.gateway;
+
+import io.dsfm.ratis.config.Right;
+import io.dsfm.ratis.proto.ClientFrame;
+import io.dsfm.ratis.proto.MissingRight;
+import io.dsfm.ratis.proto.NodeFrame;
+import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.StreamEndReason;
+import io.dsfm.ratis.proto.StreamEnded;
+import io.dsfm.ratis.tls.Caller;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes the requests of one connection.
+ *
+ * <p>Threading: the connection's event loop, except for {@link #caller()}.
+ */
+final class AccessGuard {
+
+    private final Denials denials;
+    private volatile Caller caller = Caller.ANYBODY;
+
+    AccessGuard(Denials denials) {
+        this.denials = denials;
+    }
+
+    /** Sets the client's identity. Called before any request is checked. */
+    void admit(Caller client) {
+        caller = client;
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    boolean maySubmit() {
+        return caller.may(Right.SUBMIT);
+    }
+
+    /** Returns the right that a frame requires, or null for none. */
+    private static @Nullable Right needed(ClientFrame.KindCase kind) {
+        return switch (kind) {
+            case OPEN_SESSION, SUBMIT, KEEP_ALIVE -> Right.SUBMIT;
+            case QUERY -> Right.QUERY;
+            case DEPLOY -> Right.DEPLOY;
+            case INPUTS -> Right.INSPECT;
+            case SUBSCRIBE -> Right.FOLLOW;
+            case SNAPSHOT, TRANSFER, BACKUP, MEMBER, DIFFERENCES, TRY_VERSION, ACTIVATE, BOOTSTRAP, STOP_NOTICE, SKIP ->
+                Right.ADMINISTER;
+            // Every client may find the leader and read the status and schemas. Credit and unsubscribe apply to a
+            // subscription that was already authorized.
+            case HELLO, PING, STATUS, HISTORY, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;
+        };
+    }
+
+    /** Returns the frames that reject the request, or null if it is permitted. */
+    @Nullable
+    List<NodeFrame> refusal(ClientFrame frame) {
+        Right needed = frame.getQuery().hasTables() ? Right.INSPECT : needed(frame.getKindCase());
+        boolean isPartOfDeploy = frame.hasDifferences() || frame.hasTryVersion() || frame.hasActivate();
+        if (needed == null || isPartOfDeploy && caller.may(Right.DEPLOY) || caller.may(needed)) {
+            return null;
+        }
+        String detail = denials.add(caller, needed);
+        MissingRight missing = Denials.missing(needed);
+        if (frame.hasSubscribe()) {
+            StreamEnded ended = StreamEnded.newBuilder()
+                    .setSubscriptionId(frame.getSubscribe().getSubscriptionId())
+                    .setReason(StreamEndReason.STREAM_INVALID)
+                    .setResumeSequence(frame.getSubscribe().getFromSequence())
+                    .setDetail(detail)
+                    .setMissingRight(missing)
+                    .build();
+            return List.of(NodeFrame.newBuilder().setStreamEnded(ended).build());
+        }
+        Refusal refusal = Refusal.newBuilder()
+                .setReason(RefusalReason.INVALID)
+                .setDetail(detail)
+                .setMissingRight(missing)
+                .build();
+        if (frame.hasSubmit()) {
+            return frame.getSubmit().getRequestsList().stream()
+                    .map(request -> refusal.toBuilder()
+                            .setClientId(request.getClientId())
+                            .setRequestNumber(request.getRequestNumber()))
+                    .map(AccessGuard::frame)
+                    .toList();
+        }
+        Long correlationId = correlationId(frame);
+        return correlationId == null
+                ? List.of()
+                : List.of(frame(refusal.toBuilder().setCorrelationId(correlationId)));
+    }
+
+    /** Returns the frame's correlation id, or null if this kind of frame has none. */
+    static @Nullable Long correlationId(ClientFrame frame) {
+        return switch (frame.getKindCase()) {
+            case OPEN_SESSION -> frame.getOpenSession().getCorrelationId();
+            case QUERY -> frame.getQuery().getCorrelationId();
+            case INPUTS -> frame.getInputs().getCorrelationId();
+            case STATUS -> frame.getStatus().getCorrelationId();
+            case SNAPSHOT -> frame.getSnapshot().getCorrelationId();
+            case TRANSFER -> frame.getTransfer().getCorrelationId();
+            case BACKUP -> frame.getBackup().getCorrelationId();
+            case MEMBER -> frame.getMember().getCorrelationId();
+            case DIFFERENCES -> frame.getDifferences().getCorrelationId();
+            case HISTORY -> frame.getHistory().getCorrelationId();
+            case TRY_VERSION -> frame.getTryVersion().getCorrelationId();
+            case DEPLOY -> frame.getDeploy().getCorrelationId();
+            case ACTIVATE -> frame.getActivate().getCorrelationId();
+            case BOOTSTRAP -> frame.getBootstrap().getCorrelationId();
+            case STOP_NOTICE -> frame.getStopNotice().getCorrelationId();
+            case SKIP -> frame.getSkip().getCorrelationId();
+            case PING -> frame.getPing().getCorrelationId();
+            case HELLO, SUBMIT, KEEP_ALIVE, SUBSCRIBE, STREAM_CREDIT, UNSUBSCRIBE, KIND_NOT_SET -> null;
+        };
+    }
+
+    private static NodeFrame frame(Refusal.Builder refusal) {
+        return NodeFrame.newBuilder().setRefusal(refusal).build();
+    }
+
+    /** Records a denial that the node decided, such as the use of another client's id. */
+    void onRefused(Refusal refusal) {
+        if (refusal.getMissingRight() != MissingRight.MISSING_RIGHT_UNSPECIFIED) {
+            denials.add(refusal.getMissingRight(), caller.name(), refusal.getDetail() + ", " + caller.description());
+        }
+    }
+}

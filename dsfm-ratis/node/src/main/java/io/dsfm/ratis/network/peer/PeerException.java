@@ -1,0 +1,42 @@
+package io.dsfm.ratis.network.peer;
+
+import java.io.IOException;
+
+/** A request to another node failed. Unless the message says otherwise, the request may or may not have arrived. */
+public final class PeerException extends IOException {
+
+    private static final long serialVersionUID = 1;
+
+    private final boolean isLinkLost;
+    private final boolean isWithoutLink;
+
+    /** Creates a failure that was not caused by the link. */
+    public PeerException(String message) {
+        this(message, false, false);
+    }
+
+    private PeerException(String message, boolean isLinkLost, boolean isWithoutLink) {
+        super(message);
+        this.isLinkLost = isLinkLost;
+        this.isWithoutLink = isWithoutLink;
+    }
+
+    public static PeerException linkLost(String message) {
+        return new PeerException(message, true, false);
+    }
+
+    /** There was no link, so nothing was sent. */
+    public static PeerException withoutLink(String message) {
+        return new PeerException(message, false, true);
+    }
+
+    /** Whether the link was lost while the request was in flight. It may be back already. */
+    public boolean isLinkLost() {
+        return isLinkLost;
+    }
+
+    /** Whether the link was missing or lost, which says nothing about the state of the other node. */
+    public boolean isLinkFailure() {
+        return isLinkLost || isWithoutLink;
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The interface between a node and its optional API port. The port is an artifact of its own, so the node does not depend
- * on gRPC. Internal: both sides must be of the same version.
- */
-@NullMarked
-package io.dsfm.ratis.node.api;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Backs up a running or stopped node, and restores a backup into a new group. */
-@NullMarked
-package io.dsfm.ratis.node.backup;
-
-import org.jspecify.annotations.NullMarked;

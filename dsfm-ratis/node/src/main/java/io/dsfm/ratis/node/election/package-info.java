@@ -1,8 +1,0 @@
-/**
- * Leader election on top of Ratis: extra conditions for granting a vote, fast failover, leadership transfer, and a
- * backup copy of the node's vote.
- */
-@NullMarked
-package io.dsfm.ratis.node.election;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,105 @@
+package io.dsfm.ratis.node.group.coordination;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.node.group.coordination.ProgressMessage.Designated;
+import io.dsfm.ratis.node.group.coordination.ProgressMessage.Executed;
+import io.dsfm.ratis.node.group.coordination.ProgressMessage.LeaderReport;
+import io.dsfm.ratis.node.group.membership.FollowerTracker;
+import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.raft.RaftStatus;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steady-state exchange: followers report how far they have executed, and the leader announces its watermark and
+ * its designated successor. Messages can be lost, so slow ticks repeat them even if nothing has changed.
+ *
+ * <p>Threading: the leader's announcements on the tick thread; the rest on any thread.
+ */
+public final class ProgressProtocol {
+
+    /** The last report to a leader. The same entry is reported again only in a later period. */
+    private record Report(String leader, EntryId executed, int period) {}
+
+    private final ProgressSender sender;
+    private final RaftStatus log;
+    private final Execution execution;
+    private final RecoveryState recovery;
+    private final FollowerTracker followers;
+    /** Whether reports count as acknowledgements, as they do at release levels {@code covered} and {@code local}. */
+    private final boolean isAcknowledging;
+
+    private volatile @Nullable Report reported;
+    private Watermark announcedWatermark = Watermark.NONE;
+    private @Nullable String announcedSuccessor;
+    private long announcedArrivals;
+
+    public ProgressProtocol(
+            ProgressSender sender,
+            RaftStatus log,
+            Execution execution,
+            RecoveryState recovery,
+            FollowerTracker followers,
+            boolean isAcknowledging) {
+        this.sender = sender;
+        this.log = log;
+        this.execution = execution;
+        this.recovery = recovery;
+        this.followers = followers;
+        this.isAcknowledging = isAcknowledging;
+    }
+
+    public boolean isAcknowledging() {
+        return isAcknowledging;
+    }
+
+    /**
+     * Reports the last executed entry to the leader. A node whose division has not started reports nothing: if
+     * promoted, it would count towards the quorum without voting, and could block elections.
+     */
+    public void reportExecuted(int period) {
+        String leader = sender.isLeader() ? null : log.leaderId();
+        if (leader == null || leader.equals(sender.self()) || !log.isStarted()) {
+            return;
+        }
+        EntryId executed = execution.executed();
+        Report report = new Report(leader, executed, period);
+        if (report.equals(reported)) {
+            return; // no progress, or another instance has already reported it
+        }
+        reported = report;
+        if (isAcknowledging) {
+            recovery.acknowledge(executed);
+        }
+        sender.sendExecuted(leader, executed);
+    }
+
+    void onExecuted(String follower, Executed report) {
+        followers.onExecuted(follower, report.entry().index(), report.cannotLead());
+        if (isAcknowledging) {
+            execution.release().onExecutedAt(follower, report.term(), report.entry());
+        }
+    }
+
+    public void announceWatermark(Watermark released, boolean isSlowTick) {
+        if (sender.isLeader() && (!released.equals(announcedWatermark) || isSlowTick)) {
+            announcedWatermark = released;
+            sender.broadcastAsLeader((last, header) -> new LeaderReport(ProgressMessage.NO_POLL, last, header));
+        }
+    }
+
+    public void announceSuccessor(List<String> voters, boolean isSlowTick) {
+        long arrivals = followers.arrivals();
+        String successor = sender.isLeader() ? followers.designated().orElse(null) : null;
+        boolean hasChanged = !Objects.equals(successor, announcedSuccessor) || arrivals != announcedArrivals;
+        int index = successor == null ? -1 : voters.indexOf(successor);
+        if (index >= 0 && (hasChanged || isSlowTick)) {
+            sender.broadcastAsLeader((last, header) -> new Designated(index, last, header));
+        }
+        announcedSuccessor = successor;
+        announcedArrivals = arrivals;
+    }
+}

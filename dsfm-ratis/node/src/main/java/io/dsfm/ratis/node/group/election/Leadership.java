@@ -1,0 +1,176 @@
+package io.dsfm.ratis.node.group.election;
+
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.network.gateway.RefusedException;
+import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
+import io.dsfm.ratis.node.group.lifecycle.NodeState;
+import io.dsfm.ratis.node.group.membership.FollowerTracker;
+import io.dsfm.ratis.node.group.membership.Members;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.release.ReleaseRules;
+import io.dsfm.ratis.proto.Leader;
+import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.raft.RaftStatus;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this node accepts requests, explains refusals to clients, and transfers leadership.
+ *
+ * <p>Threading: any thread. Only a transfer blocks, as described in {@link io.dsfm.ratis.raft.ElectionControl}.
+ *
+ * @param leaderId the leader, unless it has been silent for long
+ */
+public record Leadership(
+        Raft log,
+        Members members,
+        Execution execution,
+        ReleaseRules rules,
+        FollowerTracker followers,
+        Supplier<@Nullable String> leaderId,
+        NodeLifecycle lifecycle) {
+
+    private static final long TRANSFER_TIMEOUT_MILLIS = 3_000;
+    /** A transfer waits briefly for a target that is busy with a snapshot, since a small snapshot ends in moments. */
+    private static final int BUSY_CHECKS = 25;
+
+    private static final long BUSY_CHECK_MILLIS = 20;
+
+    /** Whether this node is the leader and can produce results, possibly after a short wait. */
+    public boolean acceptsRequests() {
+        return log.isLeader() && execution.isFit() && !execution.release().isHalted() && !hasFailed();
+    }
+
+    private boolean hasFailed() {
+        return lifecycle.state() == NodeState.FAILED;
+    }
+
+    /**
+     * Whether a request at this release level is accepted. A leader without a lease rejects {@code local} requests,
+     * because another node may have been elected. A leader that is not ready yet accepts them, since becoming ready
+     * grants the lease.
+     */
+    public boolean accepts(ReleaseLevel requested) {
+        return ReleaseLevel.stricter(rules.level(), requested) != ReleaseLevel.LOCAL || !isLeaseMissing();
+    }
+
+    private boolean isLeaseMissing() {
+        return rules.level() == ReleaseLevel.LOCAL
+                && log.isLeaderReady()
+                && !rules.lease().getAsBoolean();
+    }
+
+    /** Returns the current leader, with a note if this node's state machine has stopped. */
+    public Leader leader() {
+        Leader leader = members.leader(leaderId.get());
+        return execution.isFit() || execution.isRestoring()
+                ? leader
+                : leader.toBuilder()
+                        // The CLI, including older versions, matches the start of this message.
+                        .setTrouble("the state machine of " + log.self() + " has stopped, see its log")
+                        .build();
+    }
+
+    public Refusal refusal() {
+        return log.role() == RaftStatus.Role.LEADER
+                ? refusal(RefusalReason.BUSY, leadersReason())
+                : refusal(RefusalReason.NOT_LEADER, "this node is not the leader");
+    }
+
+    public Refusal refusal(RefusalReason reason, String detail) {
+        return Refusal.newBuilder()
+                .setReason(reason)
+                .setDetail(detail)
+                .setLeader(leader())
+                .build();
+    }
+
+    private String leadersReason() {
+        if (hasFailed()) {
+            return "this node has failed, see its log";
+        }
+        if (lifecycle.isTransferring()) {
+            return "a leadership transfer is in progress";
+        }
+        if (!log.isLeaderReady()) {
+            return "the leader is not ready yet: it is executing its log";
+        }
+        if (!execution.isFit()) {
+            return "the leader has no healthy instance and will transfer leadership";
+        }
+        if (execution.release().isHalted()) {
+            return "results are halted: instances disagree and none of their outputs has a majority";
+        }
+        if (isLeaseMissing()) {
+            return "the leader's lease has expired: results are released only after commit";
+        }
+        return "too many pending requests";
+    }
+
+    /** Converts an internal failure into a refusal for the client. */
+    public RefusedException explain(String what, Throwable failure) {
+        Throwable cause =
+                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        boolean isLeaderProblem = cause instanceof PeerException; // the leader was unreachable or has changed
+        Refusal.Builder refusal = cause instanceof RefusedException refused
+                ? refused.refusal().toBuilder()
+                : Refusal.newBuilder()
+                        .setReason(isLeaderProblem ? refusal().getReason() : RefusalReason.FAILED)
+                        .setDetail(what + ": " + (cause.getMessage() == null ? cause : cause.getMessage()));
+        return new RefusedException(
+                refusal.setLeader(members.leader(log.leaderId())).build());
+    }
+
+    /** Transfers leadership. Completes when {@code node} is the leader, or fails with {@link RefusedException}. */
+    public CompletableFuture<Void> transfer(String node) {
+        return transfer(node, TRANSFER_TIMEOUT_MILLIS);
+    }
+
+    /** Transfers leadership with a timeout. The node accepts no inputs during the transfer. */
+    public CompletableFuture<Void> transfer(String node, long timeoutMillis) {
+        return transfer(node, timeoutMillis, BUSY_CHECKS);
+    }
+
+    private CompletableFuture<Void> transfer(String node, long timeoutMillis, int checksLeft) {
+        if (checksLeft > 0 && followers.isBusy(node)) {
+            return CompletableFuture.runAsync(
+                            () -> {}, CompletableFuture.delayedExecutor(BUSY_CHECK_MILLIS, TimeUnit.MILLISECONDS))
+                    .thenCompose(passed -> transfer(node, timeoutMillis, checksLeft - 1));
+        }
+        if (!members.contains(node)) {
+            return CompletableFuture.failedFuture(new RefusedException(
+                    RefusalReason.INVALID, "no such node: node=" + node + ", accepted: " + members));
+        }
+        if (log.role() != RaftStatus.Role.LEADER) {
+            return CompletableFuture.failedFuture(new RefusedException(refusal()));
+        }
+        String whyNot = followers.whyNot(node);
+        if (whyNot != null) {
+            // This node would step down, and the target could not win the election.
+            return CompletableFuture.failedFuture(new RefusedException(
+                    RefusalReason.FAILED, "cannot transfer leadership to " + node + ": " + whyNot));
+        }
+        lifecycle.beginTransfer();
+        CompletableFuture<Void> transferred =
+                log.elections().transfer(node, Math.min(timeoutMillis, TRANSFER_TIMEOUT_MILLIS));
+        return transferred.handle((done, failure) -> {
+            lifecycle.endTransfer();
+            if (failure != null) {
+                throw explain("leadership transfer to " + node + " failed", failure);
+            }
+            return null;
+        });
+    }
+
+    /** Returns the responsive followers that could be elected, best first. Empty unless this node is the leader. */
+    public List<String> successors(long silentMillisMax) {
+        return followers.inOrder(log.elections().responsiveFollowers(silentMillisMax));
+    }
+}

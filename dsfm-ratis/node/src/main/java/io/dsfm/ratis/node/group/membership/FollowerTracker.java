@@ -1,0 +1,172 @@
+package io.dsfm.ratis.node.group.membership;
+
+import io.dsfm.ratis.core.EntryId;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's view of its followers: which are connected, caught up, and able to win an election. Transferring
+ * leadership to a node that cannot win would cost the group an election timeout.
+ *
+ * <p>Threading: any thread; non-blocking.
+ */
+public final class FollowerTracker {
+
+    /** A follower is lagging if it has not executed the results released this many ticks ago. */
+    private static final int TICKS_BEHIND_MAX = 100;
+
+    private static final String RESTORING = "it is still restoring its state";
+
+    private record Report(long executedIndex, boolean isRecovering) {}
+
+    private final Map<String, Report> reports = new HashMap<>();
+    private final Set<String> disconnected = new HashSet<>();
+    private final Set<String> neverConnected = new HashSet<>();
+    /** The order in which followers first reported. The longest-connected follower has the warmest JVM. */
+    private final Map<String, Long> arrivals = new HashMap<>();
+    /** A ring of the released index at each recent tick; the oldest is at {@code nextTick}. */
+    private final long[] releasedIndices = new long[TICKS_BEHIND_MAX];
+
+    private int nextTick;
+    private long lastArrival;
+    /** The voters, or empty if all members vote. */
+    private Set<String> voters = Set.of();
+
+    private Set<String> busy = Set.of();
+    private Set<String> restoring = Set.of();
+
+    public synchronized void onSnapshots(Set<String> busyNodes, Set<String> restoringNodes) {
+        busy = busyNodes;
+        restoring = restoringNodes;
+    }
+
+    /** Whether a node is paused for a snapshot, or still catching up after one. */
+    public synchronized boolean isBusy(String node) {
+        return busy.contains(node);
+    }
+
+    public synchronized boolean isRestoring(String node) {
+        return restoring.contains(node);
+    }
+
+    /** Registers nodes that count as disconnected until they connect. */
+    public synchronized void expect(Collection<String> nodes) {
+        neverConnected.addAll(nodes);
+    }
+
+    synchronized void onVoters(Collection<String> nodes) {
+        voters = Set.copyOf(nodes);
+    }
+
+    private boolean votes(String node) {
+        return voters.isEmpty() || voters.contains(node);
+    }
+
+    /** Discards reports that were sent to an earlier leader. */
+    public synchronized void onLeader() {
+        reports.clear();
+        arrivals.clear();
+    }
+
+    /** Forgets a disconnected node's progress, because it may return as a new process. */
+    public synchronized void onLinkDown(String node) {
+        reports.remove(node);
+        arrivals.remove(node);
+        disconnected.add(node);
+    }
+
+    public synchronized void onLinkUp(String node) {
+        disconnected.remove(node);
+        neverConnected.remove(node);
+    }
+
+    public synchronized void onExecuted(String node, long executedIndex, boolean isRecovering) {
+        reports.put(node, new Report(executedIndex, isRecovering));
+        neverConnected.remove(node);
+        arrivals.computeIfAbsent(node, first -> ++lastArrival);
+    }
+
+    /** Records the leader's released index. Called on every tick. */
+    public synchronized void onTick(long releasedIndex) {
+        releasedIndices[nextTick] = releasedIndex;
+        nextTick = (nextTick + 1) % TICKS_BEHIND_MAX;
+    }
+
+    /** Returns why a node could not win an election, or null if no reason is known. */
+    public synchronized @Nullable String whyNot(String node) {
+        if (!votes(node)) {
+            return "it is not a voter";
+        }
+        if (busy.contains(node) && !disconnected.contains(node)) {
+            return restoring.contains(node) ? RESTORING : "it is busy with a snapshot";
+        }
+        return whyNotCaughtUp(node);
+    }
+
+    /** Returns why a node, voter or not, is not caught up, or null if no reason is known. */
+    synchronized @Nullable String whyNotCaughtUp(String node) {
+        if (disconnected.contains(node) || neverConnected.contains(node)) {
+            return "it is not connected";
+        }
+        Report report = reports.get(node);
+        if (report == null) {
+            return null;
+        }
+        if (report.isRecovering() && report.executedIndex() == EntryId.NONE.index()) {
+            return RESTORING;
+        }
+        // A node without a healthy instance reports index 0.
+        if (report.executedIndex() < releasedIndices[nextTick]) {
+            return "it is lagging behind the released results";
+        }
+        return report.isRecovering() ? "it is still recovering entries that it may have lost" : null;
+    }
+
+    synchronized boolean hasReported(String node) {
+        return reports.containsKey(node);
+    }
+
+    /** Filters out nodes that cannot be elected and sorts the rest, most advanced first and busy nodes last. The sort is stable. */
+    public synchronized List<String> inOrder(List<String> nodes) {
+        return nodes.stream()
+                .filter(node -> votes(node) && !disconnected.contains(node))
+                .filter(node -> !reports.containsKey(node) || !reports.get(node).isRecovering())
+                .sorted(Comparator.comparing(this::isBusy)
+                        .thenComparing(
+                                Comparator.comparingLong(this::executedIndex).reversed()))
+                .toList();
+    }
+
+    /** Counts first reports. An increase means that a follower may have missed earlier announcements. */
+    public synchronized long arrivals() {
+        return lastArrival;
+    }
+
+    /**
+     * Returns the designated successor, which campaigns first if this leader exits: the longest-connected follower that
+     * could win.
+     */
+    public synchronized Optional<String> designated() {
+        String first = null;
+        long firstArrival = Long.MAX_VALUE;
+        for (Map.Entry<String, Long> arrival : arrivals.entrySet()) {
+            if (arrival.getValue() < firstArrival && whyNot(arrival.getKey()) == null) {
+                first = arrival.getKey();
+                firstArrival = arrival.getValue();
+            }
+        }
+        return Optional.ofNullable(first);
+    }
+
+    private long executedIndex(String node) {
+        Report report = reports.get(node);
+        return report == null ? EntryId.NONE.index() : report.executedIndex();
+    }
+}

@@ -1,0 +1,113 @@
+package io.dsfm.ratis.node.group.membership;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.HostPort;
+import io.dsfm.ratis.config.NodeConfig.Member;
+import io.dsfm.ratis.config.NodeConfig.Role;
+import io.dsfm.ratis.raft.MemberList;
+import io.dsfm.ratis.stored.directory.DataDirectory;
+import io.dsfm.ratis.stored.directory.DataIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Persists the group's members in the data directory, so that the next start does not depend on the configuration. The
+ * file may lag behind the log, which the node reads later.
+ */
+public final class MemberListFile {
+
+    private static final String NONE = "-";
+    private static final long NO_INDEX = -1;
+    private static final String VOTER = "voter";
+    /** A learner. */
+    private static final String JOINING = "joining";
+
+    private static final String OBSERVER = "observer";
+
+    private MemberListFile() {}
+
+    /** Reads the file, or returns null if there is none. Older versions did not write it. */
+    public static @Nullable MemberList read(Path directory) throws IOException, DamagedDataException {
+        Path file = directory.resolve(DataDirectory.MEMBERS_FILE);
+        if (!Files.exists(file)) {
+            return null;
+        }
+        try {
+            return parse(Files.readString(file, UTF_8).lines().toList());
+        } catch (IllegalArgumentException e) {
+            throw new DamagedDataException(
+                    file,
+                    String.valueOf(e.getMessage()),
+                    "it lists the group's members: restore a good copy, for example from another node");
+        }
+    }
+
+    private static MemberList parse(List<String> lines) {
+        long index = NO_INDEX;
+        List<Member> voters = new ArrayList<>();
+        List<Member> observers = new ArrayList<>();
+        for (String line : lines) {
+            String[] fields = line.split(" ", -1);
+            if (line.startsWith("#")) {
+                continue;
+            }
+            switch (fields[0]) {
+                case "index" -> index = Long.parseLong(field(fields, 1, line));
+                case VOTER -> voters.add(member(fields, line, Role.VOTER));
+                case JOINING -> observers.add(member(fields, line, Role.VOTER));
+                case OBSERVER -> observers.add(member(fields, line, Role.OBSERVER));
+                default ->
+                    throw new IllegalArgumentException(
+                            "found '" + line + "', accepted: index, " + VOTER + ", " + JOINING + " or " + OBSERVER);
+            }
+        }
+        if (index < 0 || voters.isEmpty()) {
+            throw new IllegalArgumentException("found no index or no voter");
+        }
+        return new MemberList(index, voters, observers);
+    }
+
+    private static Member member(String[] fields, String line, Role role) {
+        String http = field(fields, 4, line);
+        return new Member(
+                field(fields, 1, line),
+                HostPort.parse(field(fields, 2, line)),
+                HostPort.parse(field(fields, 3, line)),
+                http.equals(NONE) ? null : HostPort.parse(http),
+                role);
+    }
+
+    private static String field(String[] fields, int index, String line) {
+        if (index >= fields.length) {
+            throw new IllegalArgumentException("found '" + line + "', which has too few fields");
+        }
+        return fields[index];
+    }
+
+    static void write(Path directory, MemberList members) throws IOException, DamagedDataException {
+        if (members.isChanged()) {
+            DataIdentity.onMembersChanged(directory, members.voterIds());
+        }
+        StringBuilder text =
+                new StringBuilder("# The group's members, which override the configuration. Written by the node.\n");
+        text.append("index ").append(members.index()).append('\n');
+        members.voters().forEach(member -> append(text, VOTER, member));
+        members.observers()
+                .forEach(member -> append(text, member.role() == Role.OBSERVER ? OBSERVER : JOINING, member));
+        DurableFile.write(directory, DataDirectory.MEMBERS_FILE, text.toString().getBytes(UTF_8));
+    }
+
+    private static void append(StringBuilder text, String kind, Member member) {
+        String http = Objects.toString(member.httpAddress(), NONE);
+        text.append(kind + " " + member.node() + " " + member.raftAddress() + " " + member.clientAddress() + " " + http
+                + "\n");
+    }
+}

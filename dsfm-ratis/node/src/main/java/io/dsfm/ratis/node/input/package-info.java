@@ -1,9 +1,0 @@
-/**
- * How the leader turns inputs into log entries. {@code InputPath} batches client inputs; {@code TimerTrigger},
- * {@code LeaderInputs} and {@code VersionBarrier} add the leader's own inputs. This package appends through
- * {@code node.log}, and learns from {@code node.release} which entries' results have been released.
- */
-@NullMarked
-package io.dsfm.ratis.node.input;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * How a node with an empty data directory starts to participate: it bootstraps a new group, is added to a running
- * one, or rejoins after losing its disk. The decision itself is {@link io.dsfm.ratis.core.JoinRule}; this package
- * persists it.
- */
-@NullMarked
-package io.dsfm.ratis.node.join;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Group membership: the current voters, learners and observers, the leader's view of their progress, and membership
- * changes.
- */
-@NullMarked
-package io.dsfm.ratis.node.membership;
-
-import org.jspecify.annotations.NullMarked;

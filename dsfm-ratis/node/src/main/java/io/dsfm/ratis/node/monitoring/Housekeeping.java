@@ -1,0 +1,103 @@
+package io.dsfm.ratis.node.monitoring;
+
+import io.dsfm.ratis.node.group.election.Leadership;
+import io.dsfm.ratis.node.instance.Fault;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.instance.InstanceState;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Periodic maintenance: rebuilds a quarantined instance once there is a snapshot from after its failure, and
+ * transfers leadership if no instance is trusted, or if all are stalled in an input that a follower has finished.
+ *
+ * <p>Threading: one thread; nothing blocks.
+ */
+public final class Housekeeping implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+    private final Execution execution;
+    private final SnapshotStore store;
+    private final Snapshots snapshots;
+    private final Leadership leadership;
+    private final ToLongFunction<String> executedIndex;
+
+    private long transferredNanos = System.nanoTime() - RETRY_NANOS;
+    private int transfers;
+    private volatile boolean isSnapshotRequested;
+
+    public Housekeeping(
+            Execution execution,
+            SnapshotStore store,
+            Snapshots snapshots,
+            Leadership leadership,
+            ToLongFunction<String> executedIndex) {
+        this.execution = execution;
+        this.store = store;
+        this.snapshots = snapshots;
+        this.leadership = leadership;
+        this.executedIndex = executedIndex;
+    }
+
+    @Override
+    public void run() {
+        for (Instance instance : execution.instances()) {
+            if (instance.state() == InstanceState.STOPPED) {
+                rebuild(instance);
+            }
+        }
+        if (!execution.isFit()) {
+            transferLeadership(node -> true);
+        } else if (execution.isStalled()) {
+            Fault fault = execution.mostAdvanced().faults().current();
+            if (fault != null && fault.call().isSkippable()) {
+                transferLeadership(
+                        node -> executedIndex.applyAsLong(node) >= fault.call().index());
+            }
+        }
+    }
+
+    private void rebuild(Instance instance) {
+        long neededIndex = instance.quarantine().unsoundThrough();
+        if (store.latestIndex() >= neededIndex) {
+            instance.rebuild(neededIndex);
+        } else if (execution.isFit() && execution.feed().committed().index() >= neededIndex && !isSnapshotRequested) {
+            isSnapshotRequested = true;
+            snapshots.take().whenComplete((taken, failure) -> isSnapshotRequested = false);
+        }
+    }
+
+    private void transferLeadership(Predicate<String> isSuitable) {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - transferredNanos < RETRY_NANOS) {
+            return;
+        }
+        List<String> successors = leadership.successors(TimeUnit.NANOSECONDS.toMillis(RETRY_NANOS)).stream()
+                .filter(isSuitable)
+                .toList();
+        if (!successors.isEmpty()) {
+            transferredNanos = nowNanos;
+            // Rotate, since the previous successor may be unhealthy too.
+            String successor = successors.get(transfers++ % successors.size());
+            String text = "this node has no healthy instance, transferring leadership: to=" + successor;
+            warning.log(LOG, Level.WARN, "unfit", text);
+            leadership.transfer(successor).exceptionally(failure -> {
+                String why = "leadership transfer failed, will try another node: " + failure.getMessage();
+                warning.log(LOG, Level.WARN, "transfer failed", why);
+                return null;
+            });
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.dsfm.ratis.node.monitoring;
+
+import io.dsfm.ratis.node.group.coordination.CatchUpProtocol;
+import io.dsfm.ratis.node.group.lifecycle.NodeLifecycle;
+import io.dsfm.ratis.node.group.recovery.RecoveryState;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.Snapshots;
+import io.dsfm.ratis.raft.RaftStatus;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's liveness and readiness checks. This is the only definition of ready: {@code /readyz}, the status, the
+ * metric and the live page all report it. A node is ready if it
+ *
+ * <ul>
+ *   <li>counts for the quorum, or is an observer: it has its data, a healthy instance and disk space;
+ *   <li>has caught up, and has heard from a leader recently or leads a quorum ({@link CatchUpProtocol});
+ *   <li>can accept connections, also at its API port if it has one.
+ * </ul>
+ *
+ * <p>The second condition tolerates elections, short delays and a follower's snapshot. The others fail readiness immediately.
+ *
+ * <p>Threading: {@link #run} is called periodically; any thread may call the other methods, which do not block.
+ */
+public final class Readiness implements Runnable {
+
+    /** The node counts as hung after its threads have made no progress for this long. */
+    private static final Duration HANG = Duration.ofSeconds(30);
+    /** A snapshot that pauses this node for longer may be hung. */
+    private static final Duration SNAPSHOT_PAUSE = Duration.ofMinutes(10);
+    /** How long a follower may take to catch up after a snapshot. */
+    private static final Duration SNAPSHOT_CATCH_UP = Duration.ofSeconds(30);
+
+    private final NodeLifecycle lifecycle;
+    private final RaftStatus log;
+    private final Execution execution;
+    private final Snapshots snapshots;
+    private final RecoveryState recovery;
+    private final CatchUpProtocol catchUp;
+    private final LocalHealth local;
+
+    private long releasedBefore = -1;
+    /** The leader's released sequence as of the previous run. Later results may still be in flight. */
+    private long dueSequence;
+
+    /** When this node last was not a leader with results overdue. */
+    private volatile long releasingNanos = System.nanoTime();
+
+    /** When this node last was not paused for a snapshot. */
+    private long unpausedNanos = releasingNanos;
+
+    private volatile long behind;
+
+    public record Verdict(boolean isHealthy, String reason) {}
+
+    public Readiness(
+            NodeLifecycle lifecycle,
+            RaftStatus log,
+            Execution execution,
+            Snapshots snapshots,
+            RecoveryState recovery,
+            CatchUpProtocol catchUp,
+            LocalHealth local) {
+        this.lifecycle = lifecycle;
+        this.log = log;
+        this.execution = execution;
+        this.snapshots = snapshots;
+        this.recovery = recovery;
+        this.catchUp = catchUp;
+        this.local = local;
+    }
+
+    @Override
+    public synchronized void run() {
+        long nowNanos = System.nanoTime();
+        behind = Math.max(0, dueSequence - execution.mostAdvanced().progress().sequence());
+        dueSequence = recovery.watermark().sequence();
+        if (!log.isLeader() || isReleasing()) {
+            releasingNanos = nowNanos;
+        }
+        if (!snapshots.isPausing()) {
+            unpausedNanos = nowNanos;
+        } else if (!log.isLeader() && nowNanos - unpausedNanos < SNAPSHOT_PAUSE.toNanos()) {
+            // A paused follower still stores entries and votes.
+            catchUp.excuseExecutionUntil(nowNanos + SNAPSHOT_CATCH_UP.toNanos());
+        }
+        local.probe(nowNanos);
+    }
+
+    private boolean isReleasing() {
+        long released = execution.release().released().index();
+        boolean isDue = execution.release().waiting() > 0
+                || execution.mostAdvanced().progress().index()
+                        < execution.feed().lastIndex();
+        boolean isProgressing = released != releasedBefore || !isDue;
+        releasedBefore = released;
+        return isProgressing;
+    }
+
+    /** How many of the leader's released results this node had not executed at the last run. */
+    public long behind() {
+        return behind;
+    }
+
+    /** Liveness: whether the node's own threads make progress, regardless of other nodes. */
+    public Verdict live() {
+        long silentNanos = local.silentNanos();
+        return silentNanos < HANG.toNanos()
+                ? new Verdict(true, "alive")
+                : new Verdict(
+                        false,
+                        "the node's threads have made no progress for "
+                                + Duration.ofNanos(silentNanos).toSeconds() + " s");
+    }
+
+    public Verdict ready() {
+        String problem = stateProblem();
+        problem = problem == null ? local.problem() : problem;
+        if (problem != null) {
+            return new Verdict(false, problem);
+        }
+        String leader = catchUp.leaderId();
+        if (!catchUp.isCaughtUp()) {
+            return new Verdict(false, lag(leader));
+        }
+        if (log.isLeader()
+                && System.nanoTime() - releasingNanos > catchUp.tolerance().toNanos()) {
+            return new Verdict(false, "inputs are pending but no results are released: " + leaderProblem());
+        }
+        String role = log.isLeader() ? "leader" : leader == null ? "follower" : "follower of " + leader;
+        role += local.api == null ? "" : "; API port at " + local.api.address();
+        boolean isLagging = leader == null || catchUp.lagNanos() > LocalHealth.PROBE_NANOS;
+        return new Verdict(true, isLagging ? role + "; transient: " + lag(leader) : role);
+    }
+
+    private @Nullable String stateProblem() {
+        return switch (lifecycle.state()) {
+            case STARTING -> "starting";
+            case JOINING -> "this node has no data, so its vote does not count; see its log";
+            case RESTORING -> "restoring its state from a snapshot";
+            case RECOVERING ->
+                execution.isFit() && !execution.isStalled()
+                        ? "recovering entries that this node may have lost, so its vote is restricted"
+                        : null; // the instances are the greater problem
+            case LEARNER -> "learner: this node does not count for the quorum until it is promoted";
+            case REMOVED -> "removed from the group";
+            case FAILED -> "failed; see the node's log";
+            case STOPPING, STOPPED -> "shutting down";
+            default -> null;
+        };
+    }
+
+    private String lag(@Nullable String leader) {
+        if (leader == null) {
+            return "no leader";
+        }
+        if (log.isLeader()) {
+            return log.isLeaderReady() ? leaderProblem() : "the new leader is still applying its log";
+        }
+        long results = behind;
+        return results > 0 ? results + " results behind the leader" : "not caught up with the log of leader " + leader;
+    }
+
+    /** Names the step at which a leader's inputs are held up. */
+    private String leaderProblem() {
+        if (!catchUp.hasQuorum()) {
+            return "the leader has no quorum";
+        }
+        long committed =
+                Math.min(execution.feed().committed().index(), execution.feed().lastIndex());
+        if (execution.executedOfLog() < committed) {
+            Instance instance = execution.mostAdvanced();
+            return "execution is slow or stalled: instance=" + instance + ", lastSequence="
+                    + instance.progress().sequence();
+        }
+        if (log.lastFlushedEntry().index() < log.lastEntry().index()) {
+            return "the leader is behind in storing its log: directory=" + local.directory;
+        }
+        return "the leader is waiting for followers to store its log, or for instances to agree";
+    }
+}

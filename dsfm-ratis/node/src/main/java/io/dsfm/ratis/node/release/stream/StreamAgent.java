@@ -1,0 +1,459 @@
+package io.dsfm.ratis.node.release.stream;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.OutcomeRun;
+import io.dsfm.ratis.core.Response;
+import io.dsfm.ratis.core.ResultRun;
+import io.dsfm.ratis.network.gateway.StreamSink;
+import io.dsfm.ratis.proto.StreamEndReason;
+import io.dsfm.ratis.proto.StreamEnded;
+import io.dsfm.ratis.proto.Subscribe;
+import io.dsfm.ratis.stored.results.OutcomeCodec;
+import io.dsfm.ratis.stored.results.ResultStore;
+import io.dsfm.ratis.stored.results.StoreLimits;
+import io.dsfm.ratis.stored.results.StoredResults;
+import io.dsfm.ratis.stream.ResultFilter;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.support.thread.Wake;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's result stream: it retains committed results for a while and sends them to subscribers.
+ *
+ * <p>Threading: the release thread calls {@link #onCommitted}, {@link #onRestored} and {@link #flush}, which never
+ * block. Any thread may call the subscription methods. A dedicated thread does the rest; the release thread wakes it
+ * after each batch only while there are subscribers.
+ *
+ * <p>Invariants: only results that this node knows to be committed are sent, in sequence order and without gaps.
+ */
+public final class StreamAgent implements Runnable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StreamAgent.class);
+
+    private static final int SUBSCRIPTIONS_MAX = 1_024;
+
+    private static final int RESULTS_PER_TURN = 4_096;
+    private static final long IDLE_NANOS = 50_000_000L;
+    private static final long STOP_MILLIS = 5_000;
+
+    private static final String UNAVAILABLE = "the result stream has stopped on this node";
+    private static final String DIFFERS_FROM_LEADER = "this node sent results that differ from the leader's";
+
+    private final NodeConfig.Stream config;
+    private final Path directory;
+    private final LongSupplier nanoClock;
+    private final ResultStore store;
+    private final StreamQueue queue = new StreamQueue();
+    /** The record of an ordinary result while it is being stored. */
+    private final byte[] scratch = new byte[OutcomeCodec.RUN_RECORD_BYTES_MAX];
+
+    private final StreamCheck check = new StreamCheck();
+    private final StateDigests stateDigests = new StateDigests();
+    private final Wake wake = new Wake();
+    private final Queue<Runnable> commands = new ConcurrentLinkedQueue<>();
+    private final List<Subscription> subscriptions = new ArrayList<>();
+    private final Thread thread = Daemons.named("stream").newThread(this);
+    /** Written by the stream thread. */
+    private volatile int subscribers;
+
+    private final CompletableFuture<Long> foundIndex = new CompletableFuture<>();
+    private final AtomicInteger gaps = new AtomicInteger();
+
+    private volatile long oldest = 1;
+    private volatile long newest;
+    private volatile long oldestNanosInMemory = Long.MAX_VALUE;
+    private volatile long ageNanosMax;
+    private volatile boolean isStopped;
+    /** Whether a result was added since the last flush. Confined to the release thread. */
+    private boolean isAnyAdded;
+
+    public StreamAgent(NodeConfig.Stream config, Path directory, LongSupplier nanoClock) {
+        this.config = config;
+        this.directory = directory;
+        this.nanoClock = nanoClock;
+        this.store = new ResultStore(new StoreLimits(
+                config.memoryResults(), config.memoryBytes(), config.diskResults(), config.diskBytes()));
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /**
+     * Returns the log index of the newest result stored before the restart, which is known to be committed. Blocks
+     * until the stored results have been opened.
+     */
+    public long foundIndex() {
+        return foundIndex.join();
+    }
+
+    /** Stops the thread once it has fsynced the stored results. */
+    public void stop() throws InterruptedException {
+        isStopped = true;
+        wake.signal();
+        thread.join(STOP_MILLIS);
+    }
+
+    /** Adds committed results. They must arrive in sequence order. */
+    public void onCommitted(OutcomeRun run) {
+        if (run.isNewResult() && !isStopped) {
+            queue.add(run);
+            isAnyAdded = true;
+        }
+    }
+
+    /** Records that the node's state was restored to this sequence, so that later results continue from there. */
+    public void onRestored(long sequence, long chainDigest) {
+        queue.restart(sequence, chainDigest);
+        isAnyAdded = true;
+    }
+
+    /** Wakes the thread if results were added and there are subscribers or the queue is half full. */
+    public void flush() {
+        if (isAnyAdded) {
+            isAnyAdded = false;
+            if (subscribers > 0 || queue.isHalfFull()) {
+                wake.signal();
+            }
+        }
+    }
+
+    public void subscribe(Subscribe request, StreamSink sink) {
+        if (isStopped) {
+            redirect(request, sink, UNAVAILABLE);
+            return;
+        }
+        command(() -> onSubscribe(request, sink));
+    }
+
+    /** Rejects a subscription with the reason that makes a client try another node. */
+    public void redirect(Subscribe request, StreamSink sink, String detail) {
+        reject(request, sink, StreamEndReason.STREAM_TOO_MANY, detail);
+    }
+
+    public void credit(long subscriptionId, long bytes, long maxBytes, StreamSink sink) {
+        command(() -> subscriptions.stream()
+                .filter(subscription -> subscription.is(sink, subscriptionId))
+                .forEach(subscription -> subscription.credit(bytes, maxBytes)));
+    }
+
+    public void unsubscribe(long subscriptionId, StreamSink sink) {
+        command(() -> subscriptions.removeIf(subscription -> subscription.is(sink, subscriptionId)));
+    }
+
+    public void unsubscribe(StreamSink sink) {
+        command(() -> subscriptions.removeIf(subscription -> subscription.isOf(sink)));
+    }
+
+    /**
+     * Handles an instance whose outputs through {@code sequence} differ from the leader's. The streamed results may
+     * have come from another instance, so they are checked separately.
+     */
+    public void onMismatch(long sequence, long leaderChainDigest) {
+        command(() -> {
+            Long streamed = store.chainDigest(sequence);
+            if (streamed == null) {
+                check.onLeaderChainDigest(sequence, leaderChainDigest);
+            } else if (streamed != leaderChainDigest) {
+                check.onWrong();
+                discard(check.sequence(), DIFFERS_FROM_LEADER);
+            }
+        });
+    }
+
+    /** Looks up the chain digest at a sequence. The result is null if that result is not retained. */
+    public CompletableFuture<@Nullable Long> chainDigest(long sequence) {
+        CompletableFuture<@Nullable Long> found = new CompletableFuture<>();
+        command(() -> found.complete(store.chainDigest(sequence)));
+        return found.completeOnTimeout(null, isStopped ? 0 : STOP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Looks up at most {@code count} of the newest records, oldest first. Never completes once the stream has stopped. */
+    public CompletableFuture<List<byte[]>> latest(int count) {
+        CompletableFuture<List<byte[]>> found = new CompletableFuture<>();
+        command(() -> {
+            List<byte[]> records = new ArrayList<>();
+            long from = Math.max(store.oldest(), store.last() - count + 1);
+            // One read may stop early, at the end of a file.
+            for (int reads = 0; reads < count && from + records.size() <= store.last(); reads++) {
+                if (!store.read(from + records.size(), record -> records.add(record) && records.size() < count)) {
+                    break;
+                }
+            }
+            found.complete(records);
+        });
+        return found;
+    }
+
+    /** Sets the age by which a result must be gone. Call it before {@link #start}. */
+    public void limitAge(long nanos) {
+        ageNanosMax = nanos;
+        command(() -> store.limitSpan(nanos / 8));
+    }
+
+    /** Drops old results early enough for the oldest one in each file to meet the limit. */
+    public void expire(long nowNanos) {
+        command(() -> store.dropBefore(nowNanos - ageNanosMax / 4 * 3, directory));
+    }
+
+    public long oldestNanos() throws IOException {
+        return Math.min(oldestNanosInMemory, StoredResults.oldestNanos(directory));
+    }
+
+    public StateDigests stateDigests() {
+        return stateDigests;
+    }
+
+    private void command(Runnable command) {
+        if (isStopped) {
+            return; // the thread has exited
+        }
+        commands.add(command);
+        wake.signal();
+    }
+
+    /**
+     * Whether the results through {@code sequence} are stored; if not, wakes the thread. A snapshot waits for this,
+     * because restarting from a snapshot newer than the stored results would leave a gap in the stream. That wait must
+     * be bounded, since a result may have been dropped.
+     */
+    public boolean isStored(long sequence) {
+        if (newest >= sequence || isStopped) {
+            return true;
+        }
+        wake.signal();
+        return false;
+    }
+
+    /** Returns the number of gaps so far. Each one discarded the results before it. */
+    public int gaps() {
+        return gaps.get();
+    }
+
+    public int subscribers() {
+        return subscribers;
+    }
+
+    /** Returns the oldest retained sequence, or {@link #newest} + 1 if nothing is retained. */
+    public long oldest() {
+        return oldest;
+    }
+
+    public long newest() {
+        return newest;
+    }
+
+    @Override
+    public void run() {
+        try {
+            store.open(directory);
+            foundIndex.complete(store.foundIndex());
+            while (!isStopped) {
+                if (!doWork()) {
+                    wake.await(IDLE_NANOS);
+                }
+            }
+            while (takeResults()) {
+                // drain everything committed before the stop
+            }
+        } catch (RuntimeException | Error e) {
+            // Not fatal: submitters get their results without the stream, and subscribers can use another node.
+            LOG.error(UNAVAILABLE + ": {}", e.toString(), e);
+            endAll(StreamEndReason.STREAM_TOO_OLD, UNAVAILABLE);
+            isStopped = true;
+        } finally {
+            foundIndex.complete(0L);
+            store.close();
+        }
+    }
+
+    /** Runs one duty cycle, and returns whether more work may be ready. */
+    private boolean doWork() {
+        for (Runnable command = commands.poll(); command != null; command = commands.poll()) {
+            command.run();
+        }
+        boolean isBusy = takeResults();
+        store.flush();
+        isBusy |= serve();
+        store.flush();
+        subscribers = subscriptions.size();
+        oldest = store.oldest();
+        newest = store.last();
+        if (config.diskBytes() == 0) {
+            oldestNanosInMemory = store.oldestNanosInMemory();
+        }
+        return isBusy;
+    }
+
+    private boolean takeResults() {
+        for (int taken = 0; taken < RESULTS_PER_TURN; taken++) {
+            Object next = queue.poll();
+            if (next == null) {
+                return false;
+            }
+            if (next instanceof StreamQueue.Restart restart) {
+                check.restart(restart.sequence(), restart.chainDigest());
+                if (!store.restart(restart.sequence(), restart.chainDigest())) {
+                    LOG.info(
+                            "restored a state newer than the retained results, discarding them: sequence={}",
+                            restart.sequence());
+                }
+            } else if (next instanceof ResultRun run) {
+                take(run);
+                taken += run.size() - 1;
+            } else {
+                take((Outcome) next);
+            }
+        }
+        return true;
+    }
+
+    private void take(Outcome outcome) {
+        Response response = outcome.response();
+        if (response == null) {
+            return;
+        }
+        long sequence = response.sequence();
+        if (outcome.stateDigest() != 0) {
+            stateDigests.add(sequence, outcome.stateDigest());
+        }
+        if (accept(sequence, response.outputDigest(), outcome.chainDigest())) {
+            onStored(sequence, store.append(OutcomeCodec.encode(outcome)));
+        }
+    }
+
+    private void take(ResultRun run) {
+        for (long position = run.firstPosition(); position <= run.lastPosition(); position++) {
+            long sequence = run.sequenceAt(position);
+            if (accept(sequence, run.outputDigestAt(position), run.chainDigestAt(position))) {
+                onStored(sequence, store.append(scratch, OutcomeCodec.encode(run, position, scratch)));
+            }
+        }
+    }
+
+    /** Checks the next result, and returns whether it has to be stored. */
+    private boolean accept(long sequence, long outputDigest, long chainDigest) {
+        StreamCheck.Verdict verdict = check.onResult(sequence, outputDigest, chainDigest);
+        if (verdict == StreamCheck.Verdict.WRONG) {
+            discard(sequence, DIFFERS_FROM_LEADER);
+            return false;
+        }
+        if (verdict == StreamCheck.Verdict.RESTARTS) {
+            discard(sequence - 1, "this node sent results from an instance that diverged");
+        }
+        return store.isWanted(sequence);
+    }
+
+    private void onStored(long sequence, ResultStore.Appended appended) {
+        if (appended == ResultStore.Appended.AFTER_GAP) {
+            gaps.incrementAndGet();
+            LOG.warn(
+                    "gap in the result stream because the disk or CPU did not keep up, discarding earlier results: sequence={}",
+                    sequence);
+        } else if (appended == ResultStore.Appended.CONTRADICTED) {
+            discard(sequence, "this node sent results that differ from its re-execution");
+        }
+    }
+
+    /** Discards all results through {@code sequence} and ends all subscriptions, because sent results may be wrong. */
+    private void discard(long sequence, String why) {
+        if (store.discard(sequence) || !subscriptions.isEmpty()) {
+            LOG.error("THE RESULT STREAM WAS WRONG on this node and has been reset: {}: sequence={}", why, sequence);
+        }
+        endAll(StreamEndReason.STREAM_CONTRADICTED, why);
+    }
+
+    private void endAll(StreamEndReason reason, String detail) {
+        subscriptions.forEach(subscription -> subscription.end(reason, store, detail));
+        subscriptions.clear();
+        subscribers = 0;
+    }
+
+    private boolean serve() {
+        if (subscriptions.isEmpty()) {
+            return false;
+        }
+        long nowNanos = nanoClock.getAsLong();
+        boolean isBusy = false;
+        for (Subscription subscription : subscriptions.toArray(new Subscription[0])) {
+            if (queue.isFilling()) {
+                takeResults(); // the queue must not overflow while many subscribers catch up from disk
+            }
+            if (subscriptions.isEmpty()) {
+                return true; // all subscriptions have been ended
+            }
+            Subscription.Served served = subscription.serve(store, nowNanos);
+            isBusy |= served == Subscription.Served.BUSY;
+            if (served == Subscription.Served.ENDED) {
+                subscriptions.remove(subscription);
+            }
+        }
+        return isBusy;
+    }
+
+    private void onSubscribe(Subscribe request, StreamSink sink) {
+        boolean isFull = subscriptions.size() == SUBSCRIPTIONS_MAX;
+        String problem =
+                isFull ? "too many subscriptions on this node: accepted: " + SUBSCRIPTIONS_MAX : validate(request);
+        if (!problem.isEmpty()) {
+            StreamEndReason reason = isFull ? StreamEndReason.STREAM_TOO_MANY : StreamEndReason.STREAM_INVALID;
+            reject(request, sink, reason, problem);
+            return;
+        }
+        oldest = store.oldest();
+        long from = request.getFromOldest()
+                ? store.oldest()
+                : request.getFromSequence() == 0 ? store.last() + 1 : request.getFromSequence();
+        if (from < store.oldest()) {
+            reject(request, sink, StreamEndReason.STREAM_TOO_OLD, "results are no longer retained: sequence=" + from);
+            return;
+        }
+        Subscription subscription = new Subscription(
+                request.getSubscriptionId(),
+                sink,
+                new ResultFilter(new HashSet<>(request.getClientsList()), new HashSet<>(request.getEventTypesList())),
+                from,
+                request.hasPreviousChainDigest() ? request.getPreviousChainDigest() : null,
+                request.getCreditBytes(),
+                config.stall().toNanos());
+        subscriptions.add(subscription);
+        subscribers = subscriptions.size();
+        subscription.begin(store);
+    }
+
+    private static String validate(Subscribe request) {
+        if (request.getFromSequence() < 0) {
+            return "invalid sequence: fromSequence=" + Long.toUnsignedString(request.getFromSequence())
+                    + ", accepted: 0 to " + Long.MAX_VALUE;
+        }
+        boolean isTooLarge = request.getClientsCount() > ResultFilter.NAMES_MAX
+                || request.getEventTypesCount() > ResultFilter.NAMES_MAX;
+        return isTooLarge
+                ? "too many names in a filter: accepted: up to " + ResultFilter.NAMES_MAX + " of each kind"
+                : "";
+    }
+
+    private void reject(Subscribe request, StreamSink sink, StreamEndReason reason, String detail) {
+        sink.onEnded(StreamEnded.newBuilder()
+                .setSubscriptionId(request.getSubscriptionId())
+                .setReason(reason)
+                .setResumeSequence(request.getFromSequence())
+                .setOldestSequence(oldest)
+                .setDetail(detail)
+                .build());
+    }
+}

@@ -1,0 +1,206 @@
+package io.dsfm.ratis.node.release.stream;
+
+import com.google.protobuf.ByteString;
+import io.dsfm.ratis.network.gateway.StreamSink;
+import io.dsfm.ratis.proto.StreamEndReason;
+import io.dsfm.ratis.proto.StreamEnded;
+import io.dsfm.ratis.proto.Subscribed;
+import io.dsfm.ratis.stored.results.ResultStore;
+import io.dsfm.ratis.stream.ResultCodec;
+import io.dsfm.ratis.stream.ResultFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One subscriber's position in the result stream. Results are read from the store only within the subscriber's credit,
+ * so a slow subscriber uses no memory.
+ *
+ * <p>Threading: the stream thread.
+ *
+ * <p>Invariants: every result below {@code next} was sent or filtered out.
+ */
+final class Subscription {
+
+    /** A batch ends once it reaches this size. */
+    private static final int BATCH_BYTES = 64 << 10;
+    /** The maximum bytes scanned per turn, so that a selective filter does not starve other subscribers. */
+    private static final int SCANNED_BYTES = 1 << 20;
+    /** How often to report progress to a subscriber whose filter matches nothing. */
+    private static final long PROGRESS_NANOS = 200_000_000L;
+
+    private final long id;
+    private final StreamSink sink;
+    private final ResultFilter filter;
+    private final long stallNanos;
+    /** The subscriber's chain digest before its first result; null if it gave none or once it has been checked. */
+    private @Nullable Long previousChain;
+
+    private long next;
+    /** The chain digest at {@code next - 1}, valid after the first read. */
+    private long chain;
+
+    private long creditBytes;
+    /** The last sequence up to which progress has been reported to the subscriber. */
+    private long reportedThrough;
+
+    private long reportedNanos;
+    /** When results began waiting for credit, if {@code isWaiting}. */
+    private long waitingNanos;
+
+    private boolean isWaiting;
+
+    /** Starts at sequence {@code next}, and ends if results wait for credit for {@code stallNanos}. */
+    Subscription(
+            long id,
+            StreamSink sink,
+            ResultFilter filter,
+            long next,
+            @Nullable Long previousChain,
+            long creditBytes,
+            long stallNanos) {
+        this.id = id;
+        this.sink = sink;
+        this.filter = filter;
+        this.next = next;
+        this.previousChain = previousChain;
+        this.creditBytes = creditBytes;
+        this.stallNanos = stallNanos;
+        this.reportedThrough = next - 1;
+    }
+
+    boolean is(StreamSink of, long subscriptionId) {
+        return sink == of && id == subscriptionId;
+    }
+
+    boolean isOf(StreamSink of) {
+        return sink == of;
+    }
+
+    void credit(long bytes, long maxBytes) {
+        creditBytes = Math.min(creditBytes + bytes, maxBytes);
+        isWaiting = false; // the subscriber is reading
+    }
+
+    /** Confirms the subscription to the subscriber. */
+    void begin(ResultStore store) {
+        sink.onSubscribed(Subscribed.newBuilder()
+                .setSubscriptionId(id)
+                .setFirstSequence(next)
+                .setOldestSequence(store.oldest())
+                .setNewestSequence(store.last())
+                .build());
+    }
+
+    enum Served {
+        /** There is nothing to send now. */
+        IDLE,
+        /** There may be more to send. */
+        BUSY,
+        /** The subscription has ended, and the sink has been notified. */
+        ENDED
+    }
+
+    /** Sends results, up to a limit per call. */
+    Served serve(ResultStore store, long nowNanos) {
+        if (!checkPrevious(store)) {
+            return Served.ENDED;
+        }
+        if (next > store.last()) {
+            isWaiting = false;
+            reportProgress(nowNanos);
+            return Served.IDLE;
+        }
+        if (next < store.oldest()) {
+            end(StreamEndReason.STREAM_TOO_OLD, store, "results are no longer retained, or this node missed them");
+            return Served.ENDED;
+        }
+        if (creditBytes <= 0) {
+            return isStalled(store, nowNanos) ? Served.ENDED : Served.IDLE;
+        }
+        isWaiting = false;
+        return send(store, nowNanos) ? Served.BUSY : Served.IDLE;
+    }
+
+    private boolean isStalled(ResultStore store, long nowNanos) {
+        if (!isWaiting) {
+            isWaiting = true;
+            waitingNanos = nowNanos;
+        } else if (nowNanos - waitingNanos > stallNanos) {
+            end(
+                    StreamEndReason.STREAM_TOO_SLOW,
+                    store,
+                    "subscriber reads too slowly: waitingMillis=" + (nowNanos - waitingNanos) / 1_000_000 + ", behind="
+                            + (store.last() - next + 1));
+            return true;
+        }
+        return false;
+    }
+
+    /**
+     * Compares the subscriber's chain digest with this node's as soon as possible; returns false and ends the
+     * subscription if they differ.
+     */
+    private boolean checkPrevious(ResultStore store) {
+        if (previousChain == null || store.last() < next - 1) {
+            return true;
+        }
+        Long chain = store.chainDigest(next - 1);
+        boolean isSame = chain == null || chain.equals(previousChain);
+        if (!isSame) {
+            end(
+                    StreamEndReason.STREAM_CONTRADICTED,
+                    store,
+                    "the subscriber's earlier results differ from this node's: sequence=" + (next - 1)
+                            + ", chainDigest=" + Long.toHexString(previousChain) + ", here=" + Long.toHexString(chain));
+        }
+        previousChain = null;
+        return isSame;
+    }
+
+    private boolean send(ResultStore store, long nowNanos) {
+        Batch batch = new Batch();
+        store.read(next, record -> {
+            byte[] wanted = filter.apply(record);
+            batch.scannedBytes += record.length;
+            chain = ResultCodec.chainDigest(record);
+            next++;
+            if (wanted != null) {
+                creditBytes -= wanted.length;
+                batch.records.write(wanted, 0, wanted.length);
+            }
+            return creditBytes > 0 && batch.records.size() < BATCH_BYTES && batch.scannedBytes < SCANNED_BYTES;
+        });
+        if (batch.records.size() > 0) {
+            deliver(batch.records.toByteString(), nowNanos);
+        } else {
+            reportProgress(nowNanos);
+        }
+        return next <= store.last();
+    }
+
+    private void reportProgress(long nowNanos) {
+        if (next - 1 > reportedThrough && nowNanos - reportedNanos > PROGRESS_NANOS) {
+            deliver(ByteString.EMPTY, nowNanos);
+        }
+    }
+
+    private void deliver(ByteString records, long nowNanos) {
+        reportedThrough = next - 1;
+        reportedNanos = nowNanos;
+        sink.onResults(id, records, reportedThrough, chain);
+    }
+
+    private static final class Batch {
+        private final ByteString.Output records = ByteString.newOutput(BATCH_BYTES);
+        private long scannedBytes;
+    }
+
+    void end(StreamEndReason reason, ResultStore store, String detail) {
+        sink.onEnded(StreamEnded.newBuilder()
+                .setSubscriptionId(id)
+                .setReason(reason)
+                .setResumeSequence(next)
+                .setOldestSequence(store.oldest())
+                .setDetail(detail)
+                .build());
+    }
+}

@@ -1,0 +1,198 @@
+package io.dsfm.ratis.node.request;
+
+import com.google.protobuf.ByteString;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.network.api.TableFormat;
+import io.dsfm.ratis.network.gateway.RefusedException;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.RefusalReason;
+import io.dsfm.ratis.proto.TablePage;
+import io.dsfm.ratis.proto.TableRequest;
+import io.dsfm.ratis.stored.tables.FrozenTables;
+import io.dsfm.ratis.stored.tables.RowSource;
+import io.dsfm.ratis.stored.tables.SnapshotRows;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.statemachine.Freezable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens, serves and expires a leader's views. A view is frozen where a query would run, and is not read until its state
+ * is committed, so that the result stream continues it at every release level.
+ *
+ * <p>Threading: any thread; non-blocking. Requests run on a few threads that exist only while they are needed.
+ */
+public final class TableViews {
+    /** A view keeps old rows alive, so it ends after this long without a request. */
+    public static final Duration IDLE = Duration.ofMinutes(2);
+
+    private static final Duration AGE_MAX = Duration.ofHours(6);
+    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final int VIEWS_MAX = 32;
+    private static final int THREADS = 4;
+    private static final byte[] EMPTY = {};
+
+    private final Map<Long, View> views = new ConcurrentHashMap<>();
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS, THREADS, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("tables"));
+    private final Execution execution;
+    private final Function<byte[], CompletableFuture<byte[]>> queries;
+    private final Supplier<String> groupId;
+    private final Path temporary;
+    private final Duration idle;
+
+    /** Creates the views; {@code queries} runs a linearizable query. */
+    public TableViews(
+            Execution execution,
+            Function<byte[], CompletableFuture<byte[]>> queries,
+            Supplier<String> groupId,
+            Path temporary,
+            Duration idle) {
+        this.execution = execution;
+        this.queries = queries;
+        this.groupId = groupId;
+        this.temporary = temporary;
+        this.idle = idle;
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** Serves a request. The gateway bounds the number that wait. */
+    public CompletableFuture<TablePage> read(TableRequest request) {
+        return CompletableFuture.supplyAsync(() -> serve(request), threads);
+    }
+
+    private TablePage serve(TableRequest request) {
+        boolean isTimers = request.getTable().equals(TableFormat.TIMERS);
+        boolean isNew = request.getView() == 0 || isTimers;
+        boolean isKept = request.getKeep() && !isTimers;
+        View view = isNew ? new View() : views.get(request.getView());
+        if (view == null) {
+            throw failed("the view has expired, or the leader has changed; start again");
+        }
+        if (isNew && isKept && views.size() >= VIEWS_MAX) {
+            throw failed("too many open views: limit=" + VIEWS_MAX + "; close some, or wait until they expire");
+        }
+        try {
+            if (isNew) {
+                view.open(request);
+            }
+            TablePage page = view.tables.join().read(request);
+            view.usedNanos = System.nanoTime();
+            if (isNew && isKept) {
+                views.put(view.id, view);
+                view.expire();
+            }
+            return page;
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException(RefusalReason.INVALID, String.valueOf(e.getMessage()));
+        } catch (IOException | CompletionException e) {
+            throw failed(e.getMessage());
+        } finally {
+            if (!isKept || !views.containsKey(view.id)) {
+                view.close();
+            }
+        }
+    }
+
+    private static RefusedException failed(@Nullable String why) {
+        return new RefusedException(RefusalReason.FAILED, "cannot read the tables: " + why);
+    }
+
+    static <T> T await(CompletableFuture<T> future) {
+        try {
+            return future.copy().orTimeout(WAIT.toSeconds(), TimeUnit.SECONDS).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RefusedException refused ? refused : failed(e.getMessage());
+        }
+    }
+
+    private final class View {
+        /** Exact as a JSON number. */
+        final long id = ThreadLocalRandom.current().nextLong(1, 1L << 53);
+
+        final long openedNanos = System.nanoTime();
+        final CompletableFuture<FrozenTables> tables = new CompletableFuture<>();
+        volatile long usedNanos;
+        volatile long index;
+
+        void open(TableRequest request) {
+            if (execution.mostAdvanced().provider().schema().length == 0) {
+                throw new IllegalArgumentException("the application is not a service, so it has no tables");
+            }
+            await(queries.apply(EMPTY)); // confirms the leadership; no handler sees an empty query
+            long truncations = execution.feed().truncations();
+            await(execution.release().readHere(EMPTY, (instance, replica) -> {
+                try {
+                    freeze(instance, replica, request);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                return EMPTY;
+            }));
+            for (boolean isCommitted = false; !isCommitted; LockSupport.parkNanos(isCommitted ? 0 : 1_000_000)) {
+                isCommitted = execution.feed().committed().index() >= index;
+                // Checked second: the committed entry may have replaced the view's.
+                if (execution.feed().truncations() != truncations || System.nanoTime() - openedNanos > WAIT.toNanos()) {
+                    throw new RefusedException(RefusalReason.NOT_LEADER, "the view's state was not committed");
+                }
+            }
+        }
+
+        private void freeze(Instance instance, Replica replica, TableRequest request) throws IOException {
+            index = replica.lastIndex();
+            TablePage origin = FrozenTables.origin(replica)
+                    .setView(id)
+                    .setGroupIdentity(groupId.get())
+                    .setSchema(ByteString.copyFrom(instance.provider().schema()))
+                    .build();
+            long[] timers = FrozenTables.timers(replica, request);
+            RowSource rows = instance.profile().hasProgram() ? null : InstanceRows.open(instance, replica, id);
+            if (rows == null && replica.machine() instanceof Freezable machine) { // a service allows several views
+                Freezable.View frozen = machine.freeze();
+                Daemons.start("tables-copy", () -> {
+                    try {
+                        tables.complete(
+                                new FrozenTables(origin, timers, new SnapshotRows(temporary, frozen::writeSnapshot)));
+                    } catch (IOException | RuntimeException | Error e) {
+                        tables.completeExceptionally(e);
+                    } finally {
+                        frozen.release(); // and lets any thread release them
+                    }
+                });
+            } else {
+                RowSource source = rows == null ? new SnapshotRows(temporary, replica.machine()::writeSnapshot) : rows;
+                tables.complete(new FrozenTables(origin, timers, source));
+            }
+        }
+
+        void expire() {
+            long nowNanos = System.nanoTime();
+            if (nowNanos - usedNanos > idle.toNanos() || nowNanos - openedNanos > AGE_MAX.toNanos()) {
+                close();
+            } else if (views.containsKey(id)) {
+                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, threads).execute(this::expire);
+            }
+        }
+
+        /** Also frees a view that is frozen only after its request has failed. */
+        void close() {
+            views.remove(id);
+            var unused = tables.thenAccept(frozen -> frozen.rows().close());
+        }
+    }
+}

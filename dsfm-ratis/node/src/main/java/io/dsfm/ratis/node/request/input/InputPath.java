@@ -1,0 +1,355 @@
+package io.dsfm.ratis.node.request.input;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Histogram;
+import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.network.gateway.OutcomeSink;
+import io.dsfm.ratis.network.gateway.Requests;
+import io.dsfm.ratis.network.gateway.SubmitReader;
+import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.proto.Refusal;
+import io.dsfm.ratis.raft.LogWriter;
+import io.dsfm.ratis.support.thread.DutyThread;
+import io.dsfm.ratis.support.thread.Fatal;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches inputs into log entries on the leader. Everything that arrives while earlier entries are in flight goes into
+ * the next entry, so batches grow with the load; see {@link Pipeline}. The leader's own inputs go first in an
+ * entry: see {@link VersionBarrier} and {@link LeaderInputs}.
+ *
+ * <p>Threading: any thread offers inputs and then calls {@link #drain}, which appends inline unless another thread
+ * already is (see {@link DutyThread}). The background thread appends due timers, and inputs that had to wait for room.
+ *
+ * <p>Invariants: inputs are appended in the order in which they were accepted. Timestamps never decrease. At most
+ * {@code limits.entries-in-flight} entries have results that cannot be released yet.
+ */
+public final class InputPath {
+
+    /** Exceeded by at most one entry. Keeps a stalled disk from filling Ratis's queue, which would block the caller. */
+    private static final long IN_FLIGHT_BYTES_MAX = 16L << 20;
+
+    /** The limit on entries that Ratis has not reported as committed: enough for a 1 s disk stall. */
+    private static final int UNCOMMITTED_ENTRIES_MAX = 8_192;
+
+    /** How long shutdown waits for an append that is blocked on the disk. */
+    private static final long STOP_NANOS = 10_000_000_000L;
+
+    private final LeaderInputs leaderInputs;
+    private final LogWriter log;
+    private final ExecutionView execution;
+    private final LongSupplier nanoClock;
+    private final Supplier<Refusal> refusals;
+    private final Counter appendedEntries;
+    private final Counter appendedInputs;
+    private final Counter appendedBytes;
+    private final Counter refusedOffers;
+    private final Histogram inputsPerEntry;
+    private final DutyThread duty;
+
+    private final VersionBarrier versions;
+    private final TimerTrigger timers;
+    private final BooleanSupplier hasInputs = this::hasInputs;
+
+    private final InputQueue waiting;
+    private final AtomicInteger inFlight = new AtomicInteger();
+    private final AtomicLong inFlightBytes = new AtomicLong();
+    private final Pipeline pipeline;
+    /** When the background thread looks again at inputs that the pipeline has held back. */
+    private volatile long recheckNanos;
+
+    private volatile boolean isRecheckPending;
+
+    private long lastTimestampNanos;
+
+    /** {@code refusals} explains to a client why its input was refused. */
+    public InputPath(
+            NodeConfig.Limits limits,
+            LeaderInputs leaderInputs,
+            LogWriter log,
+            ExecutionView execution,
+            LongSupplier nanoClock,
+            Supplier<Refusal> refusals,
+            MetricRegistry registry,
+            Fatal fatal) {
+        this.pipeline = new Pipeline(limits.entriesInFlight());
+        this.nanoClock = nanoClock;
+        this.leaderInputs = leaderInputs;
+        this.log = log;
+        this.execution = execution;
+        this.refusals = refusals;
+        this.appendedEntries = registry.counter("input.entries");
+        this.appendedInputs = registry.counter("input.inputs");
+        this.appendedBytes = registry.counter("input.bytes");
+        this.refusedOffers = registry.counter("input.refused");
+        this.inputsPerEntry = registry.histogram("input.inputsPerEntry");
+        this.versions = new VersionBarrier(execution, nanoClock);
+        this.timers = leaderInputs.timers();
+        this.waiting = new InputQueue(limits);
+        this.duty = new DutyThread(
+                "input-path",
+                this::doWork,
+                this::drain,
+                this::sleepNanos,
+                e -> fatal.onFatal("the input path failed: " + e.getMessage(), e));
+    }
+
+    public void start() {
+        duty.start();
+    }
+
+    public void stop() throws InterruptedException {
+        duty.stop(0, STOP_NANOS);
+    }
+
+    /**
+     * Queues copies of the first {@code count} requests, until the queue is full.
+     *
+     * @param sink notified if a queued request is refused
+     * @return the number of queued requests
+     */
+    public int offer(Requests requests, int count, Owner sender, OutcomeSink sink) {
+        int taken = waiting.offer(requests, count, sender, sink);
+        if (taken < count) {
+            refusedOffers.inc();
+        }
+        return taken;
+    }
+
+    /**
+     * Queues an input without a payload; returns false if the queue is full.
+     *
+     * @param sink notified if the input is refused later; null if no client is waiting
+     */
+    public boolean offer(Input input, @Nullable OutcomeSink sink) {
+        boolean isTaken = waiting.offer(input, sink);
+        if (!isTaken) {
+            refusedOffers.inc();
+        }
+        return isTaken;
+    }
+
+    /** Returns the release level that the reader's current request asks for. */
+    public static ReleaseLevel level(SubmitReader request) {
+        return switch (request.release()) {
+            case io.dsfm.ratis.proto.ReleaseLevel.COMMITTED_VALUE -> ReleaseLevel.COMMITTED;
+            case io.dsfm.ratis.proto.ReleaseLevel.COVERED_VALUE -> ReleaseLevel.COVERED;
+            default -> ReleaseLevel.LOCAL; // the loosest level, so that the group's level applies
+        };
+    }
+
+    /**
+     * Appends a change of the application's version. Later inputs wait until this node has executed it.
+     *
+     * @return the entry's index once it is committed; fails if it was not appended or its outcome is unknown
+     */
+    public CompletableFuture<Long> activate(int version, long jar) {
+        CompletableFuture<Long> committed = versions.request(version, jar);
+        duty.signal();
+        return committed;
+    }
+
+    /** Appends as many waiting inputs as there is room for, inline unless another thread already is. */
+    public void drain() {
+        duty.run();
+    }
+
+    /** Like {@link #drain}, but on the background thread. */
+    public void signal() {
+        duty.signal();
+    }
+
+    /** An instance has made progress, which may have scheduled a timer or unblocked a version change. */
+    public void onProgress(Progress reached) {
+        if (timers.needsWakeUp(reached) || versions.needsWakeUp()) {
+            duty.signal();
+        }
+    }
+
+    /**
+     * Accounts for released results, and returns whether inputs are waiting and may have room now. A caller that races
+     * with an append can miss the room, but the appending thread then finds it in its next step.
+     */
+    public boolean mayAppend() {
+        dropReleased();
+        return hasWaiting() && !pipeline.isFull() && !isHeldBack();
+    }
+
+    public int waiting() {
+        return waiting.size();
+    }
+
+    /** The number of uncommitted entries. */
+    public int entriesInFlight() {
+        return inFlight.get();
+    }
+
+    /** Appends at most one entry; returns whether it made progress. */
+    boolean doWork() {
+        if (isRecheckPending && nanoClock.getAsLong() - recheckNanos >= 0) {
+            isRecheckPending = false;
+        }
+        if (!log.isLeaderReady()) {
+            // A new leader keeps its inputs until its first entry is committed.
+            boolean isLeader = log.isLeader();
+            versions.onNotReady(isLeader);
+            if (!isLeader) {
+                refuseWaiting();
+            }
+            return false;
+        }
+        if (!hasRoom()) {
+            return false;
+        }
+        if (versions.hasRequest()) {
+            return versions.tryActivate(input -> append(List.of(input), null));
+        }
+        if (hasWaiting() && isHeldBack()) {
+            return false;
+        }
+        // Read before the barrier, so that an input that arrives in between cannot precede the term's version marker.
+        boolean hasClientInputs = hasWaiting();
+        List<Input> own = new ArrayList<>();
+        if (!versions.tryPass(own, log.term(), hasInputs)) {
+            return false;
+        }
+        leaderInputs.addDue(own, hasClientInputs);
+        WaitingEntry clients = hasClientInputs ? waiting.poll() : null;
+        leaderInputs.addKeyLimits(own, clients != null && clients.hasKey());
+        if (own.isEmpty() && clients == null) {
+            return false;
+        }
+        append(own, clients);
+        return true;
+    }
+
+    /**
+     * Whether the waiting inputs are too few for an entry. If so, schedules a recheck in case no release follows. At most one
+     * recheck is pending, so a hold rarely costs a wake-up.
+     */
+    private boolean isHeldBack() {
+        long nowNanos = nanoClock.getAsLong();
+        boolean isHeld = pipeline.holdsBack(waiting.size(), waiting.payloadBytes(), nowNanos)
+                && !timers.isDue(execution.progress());
+        if (isHeld && !isRecheckPending) {
+            recheckNanos = nowNanos + Pipeline.HOLD_NANOS;
+            isRecheckPending = true;
+            duty.signal();
+        }
+        return isHeld;
+    }
+
+    /** How long the background thread may sleep. */
+    long sleepNanos() {
+        long timerNanos = timers.sleepNanos();
+        return isRecheckPending ? Math.min(timerNanos, Pipeline.HOLD_NANOS) : timerNanos;
+    }
+
+    private boolean hasRoom() {
+        pipeline.onTerm(log.term());
+        dropReleased();
+        return !pipeline.isFull()
+                && inFlight.get() < UNCOMMITTED_ENTRIES_MAX
+                && inFlightBytes.get() < IN_FLIGHT_BYTES_MAX;
+    }
+
+    private void dropReleased() {
+        long index = execution.releasableIndex();
+        pipeline.onReleased(index, nanoClock.getAsLong()); // read second, so that no latency comes out too short
+    }
+
+    private boolean hasWaiting() {
+        return waiting.size() > 0;
+    }
+
+    /** Whether there is a reason to append. An empty log counts, because its first entry defines the group id. */
+    private boolean hasInputs() {
+        return execution.lastIndex() == 0 || hasWaiting() || timers.isDue(execution.progress());
+    }
+
+    /** Appends an entry with the leader's own inputs, followed by those of clients. */
+    private CompletableFuture<LogWriter.Appended> append(List<Input> own, @Nullable WaitingEntry clients) {
+        lastTimestampNanos = leaderInputs.nextTimestampNanos(lastTimestampNanos);
+        byte[] entry = encode(own, clients);
+        appendedEntries.inc();
+        appendedInputs.inc(inputs(own, clients));
+        appendedBytes.inc(entry.length);
+        inputsPerEntry.update(inputs(own, clients));
+        boolean isUrgent = clients != null && clients.isUrgent();
+        Senders senders = clients == null ? null : clients.senders();
+        if (clients != null) {
+            waiting.recycle(clients);
+        }
+        inFlight.incrementAndGet();
+        inFlightBytes.addAndGet(entry.length);
+        long before = execution.lastIndex();
+        long startNanos = nanoClock.getAsLong();
+        CompletableFuture<LogWriter.Appended> result = log.append(entry, isUrgent);
+        execution.onAppendEnded();
+        long index = execution.lastIndex();
+        boolean isLogged = index > before;
+        if (isLogged) {
+            pipeline.add(new EntryId(log.term(), index), startNanos);
+            leaderInputs.onLogged(own, index);
+        }
+        // Registered last, because a failure undoes onLogged.
+        result.thenAccept(appended -> onAppended(entry, own, senders, appended, isLogged));
+        return result;
+    }
+
+    private static int inputs(List<Input> own, @Nullable WaitingEntry clients) {
+        return own.size() + (clients == null ? 0 : clients.inputs());
+    }
+
+    private byte[] encode(List<Input> own, @Nullable WaitingEntry clients) {
+        int bytes = InputBatchCodec.HEADER_BYTES + (clients == null ? 0 : clients.sizeBytes());
+        for (int i = 0; i < own.size(); i++) {
+            bytes += InputBatchCodec.sizeBytes(own.get(i));
+        }
+        ByteBuffer entry = ByteBuffer.allocate(bytes);
+        InputBatchCodec.writeHeader(entry, lastTimestampNanos, inputs(own, clients));
+        for (int i = 0; i < own.size(); i++) {
+            InputBatchCodec.write(entry, own.get(i));
+        }
+        if (clients != null) {
+            clients.copyTo(entry);
+        }
+        return entry.array();
+    }
+
+    /** Called by any thread. */
+    private void onAppended(
+            byte[] entry, List<Input> own, @Nullable Senders senders, LogWriter.Appended appended, boolean isLogged) {
+        inFlightBytes.addAndGet(-entry.length);
+        if (appended.fate() == LogWriter.Fate.REFUSED && senders != null) {
+            senders.refuse(entry, own.size(), refusals.get());
+        }
+        boolean mayBeDueAgain = leaderInputs.onAppended(own, appended.index(), isLogged);
+        inFlight.decrementAndGet();
+        if (mayBeDueAgain || appended.fate() != LogWriter.Fate.COMMITTED || mayAppend()) {
+            duty.signal();
+        }
+    }
+
+    private void refuseWaiting() {
+        for (WaitingEntry clients = waiting.poll(); clients != null; clients = waiting.poll()) {
+            clients.senders().refuse(encode(List.of(), clients), 0, refusals.get());
+            waiting.recycle(clients);
+        }
+    }
+}

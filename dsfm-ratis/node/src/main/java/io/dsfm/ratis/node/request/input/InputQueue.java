@@ -1,0 +1,122 @@
+package io.dsfm.ratis.node.request.input;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.network.access.CallerPolicy;
+import io.dsfm.ratis.network.gateway.OutcomeSink;
+import io.dsfm.ratis.network.gateway.Requests;
+import io.dsfm.ratis.network.gateway.SubmitReader;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The inputs that wait to be appended. Each is encoded on arrival into the last waiting entry, or into a new one if that
+ * is full.
+ *
+ * <p>Threading: any thread. The lock is taken once per channel read, not per input.
+ *
+ * <p>Invariants: inputs leave in the order in which they arrived. No waiting entry is empty, and each leaves room for
+ * the leader's own inputs within {@code limits.entry-bytes}.
+ */
+final class InputQueue {
+
+    static final long PAYLOAD_BYTES_MAX = 64L << 20;
+
+    /** Enough for the entry's header and one of each of the leader's own inputs. */
+    static final int LEADER_BYTES = 128;
+
+    /** Together, these bound the memory that is kept for reuse after a burst. */
+    private static final int SPARES_MAX = 4;
+
+    private static final int SPARE_BYTES_MAX = 1 << 20;
+
+    private final int inputsMax;
+    private final int entryInputsMax;
+    private final int entryBytesMax;
+    private final ArrayDeque<WaitingEntry> entries = new ArrayDeque<>();
+    private final ArrayDeque<WaitingEntry> spares = new ArrayDeque<>();
+    private long payloadBytes;
+    /** The number of waiting inputs. Written under the lock. */
+    private volatile int size;
+
+    InputQueue(NodeConfig.Limits limits) {
+        inputsMax = limits.pendingInputs();
+        entryInputsMax = limits.entryInputs();
+        entryBytesMax = limits.entryBytes() - LEADER_BYTES;
+    }
+
+    /** Queues the first {@code count} requests, or as many of them as fit, and returns their number. */
+    synchronized int offer(Requests requests, int count, Owner sender, OutcomeSink sink) {
+        int waiting = size;
+        int wanted = Math.min(count, inputsMax - waiting);
+        int taken = 0;
+        SubmitReader request = requests.rewind();
+        try {
+            while (taken < wanted && request.next() && payloadBytes + request.inputBytes() <= PAYLOAD_BYTES_MAX) {
+                RequestKey key = request.hasKey() ? key(request, sink) : null;
+                String caller = request.skip() ? "" : CallerPolicy.callerOf(request.voucher(), sink.caller());
+                entryFor(InputBatchCodec.submitBytes(sender, key, caller, request.inputBytes()))
+                        .add(request, sender, key, caller, sink);
+                payloadBytes += request.inputBytes();
+                taken++;
+            }
+        } finally {
+            size = waiting + taken;
+        }
+        return taken;
+    }
+
+    private static RequestKey key(SubmitReader request, OutcomeSink sink) {
+        String owner = request.keyOwner();
+        return RequestKey.of(owner.isEmpty() ? sink.caller().keyOwner() : owner, request.idempotencyKey());
+    }
+
+    /** Queues an input without a payload, or returns false if the queue is full. */
+    synchronized boolean offer(Input input, @Nullable OutcomeSink sink) {
+        int waiting = size;
+        if (waiting == inputsMax) {
+            return false;
+        }
+        entryFor(InputBatchCodec.sizeBytes(input)).add(input, sink);
+        size = waiting + 1;
+        return true;
+    }
+
+    private WaitingEntry entryFor(int bytes) {
+        WaitingEntry last = entries.peekLast();
+        if (last == null || last.inputs() == entryInputsMax || last.sizeBytes() + bytes > entryBytesMax) {
+            last = spares.isEmpty() ? new WaitingEntry(entryBytesMax) : spares.pop();
+            entries.add(last);
+        }
+        return last;
+    }
+
+    /** Removes the oldest entry, which the caller passes to {@link #recycle} after use. Returns null if none waits. */
+    synchronized @Nullable WaitingEntry poll() {
+        WaitingEntry first = entries.poll();
+        if (first != null) {
+            int waiting = size;
+            size = waiting - first.inputs();
+            payloadBytes -= first.payloadBytes();
+        }
+        return first;
+    }
+
+    synchronized void recycle(WaitingEntry entry) {
+        if (spares.size() < SPARES_MAX && entry.capacityBytes() <= SPARE_BYTES_MAX) {
+            entry.clear();
+            spares.push(entry);
+        }
+    }
+
+    synchronized long payloadBytes() {
+        return payloadBytes;
+    }
+
+    int size() {
+        return size;
+    }
+}

@@ -1,0 +1,122 @@
+package io.dsfm.ratis.node.request.input;
+
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.KeyLimits;
+import io.dsfm.ratis.core.Settings;
+import io.dsfm.ratis.node.instance.Progress;
+import io.dsfm.ratis.node.release.Released;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Decides what the leader itself puts into an entry: the timestamp, changed settings, due timers and checkpoints.
+ *
+ * <p>Threading: the input path's duty cycle; any thread may call {@link #onAppended}.
+ */
+public final class LeaderInputs {
+
+    private static final long CHECKPOINT_NANOS = 50_000_000L;
+
+    private final Settings settings;
+    private final Supplier<KeyLimits> keyLimits;
+    private final ExecutionView execution;
+    private final LongSupplier logTime;
+    private final LongSupplier nanoClock;
+    private final TimerTrigger timers;
+    private final InFlightInput settingsChange = new InFlightInput();
+    private final InFlightInput keyLimitsChange = new InFlightInput();
+    private long checkpointNanos;
+    private long checkpointSequence;
+
+    /**
+     * Creates the source of the leader's inputs.
+     *
+     * @param settings appended to the log whenever they differ from the replicated settings
+     * @param keyLimits likewise, but only in a group that uses idempotency keys
+     * @param logTime the timestamp for entries, in nanoseconds since the epoch
+     */
+    public LeaderInputs(
+            Settings settings,
+            Supplier<KeyLimits> keyLimits,
+            ExecutionView execution,
+            LongSupplier logTime,
+            LongSupplier nanoClock) {
+        this.settings = settings;
+        this.keyLimits = keyLimits;
+        this.execution = execution;
+        this.logTime = logTime;
+        this.nanoClock = nanoClock;
+        this.timers = new TimerTrigger(execution, logTime);
+        this.checkpointNanos = nanoClock.getAsLong() - CHECKPOINT_NANOS;
+    }
+
+    TimerTrigger timers() {
+        return timers;
+    }
+
+    long nextTimestampNanos(long previousNanos) {
+        return Math.max(previousNanos, logTime.getAsLong());
+    }
+
+    void addDue(List<Input> own, boolean hasClientInputs) {
+        Progress reached = execution.progress();
+        if ((reached.index() == 0 || !reached.settings().equals(settings))
+                && settingsChange.tryBegin(reached.index())) {
+            own.add(new Input.ChangeSettings(settings));
+        }
+        timers.addIfDue(own, reached);
+        if (!own.isEmpty() || hasClientInputs) { // a checkpoint never gets an entry of its own
+            addCheckpoint(own, execution.released());
+        }
+    }
+
+    /** Puts the limits ahead of the waiting inputs. A log without keys gets none, so that older versions can read it. */
+    void addKeyLimits(List<Input> own, boolean entryHasKey) {
+        Progress reached = execution.progress();
+        if ((entryHasKey || reached.keys().isUsed())
+                && !reached.keys().limits().equals(keyLimits.get())
+                && keyLimitsChange.tryBegin(reached.index())) {
+            own.add(new Input.ChangeKeyLimits(keyLimits.get()));
+        }
+    }
+
+    /** A checkpoint carries the digest of the released results, against which every instance checks its outputs. */
+    private void addCheckpoint(List<Input> own, Released released) {
+        long nowNanos = nanoClock.getAsLong();
+        if (released.sequence() != checkpointSequence && nowNanos - checkpointNanos >= CHECKPOINT_NANOS) {
+            checkpointNanos = nowNanos;
+            checkpointSequence = released.sequence();
+            own.add(new Input.Checkpoint(released.sequence(), released.chainDigest()));
+        }
+    }
+
+    /** The entry is in this node's log. The next timers wait for its execution, but not for Ratis to report its commit. */
+    void onLogged(List<Input> own, long index) {
+        for (int i = 0; i < own.size(); i++) {
+            if (own.get(i) instanceof Input.FireTimers) {
+                timers.onAppended(index);
+            }
+        }
+    }
+
+    /** The append has finished; see {@link InFlightInput#end}. Returns whether one of the inputs may be due again. */
+    boolean onAppended(List<Input> own, long index, boolean isLogged) {
+        boolean mayBeDueAgain = false;
+        for (int i = 0; i < own.size(); i++) {
+            Input input = own.get(i);
+            if (input instanceof Input.FireTimers) {
+                if (index == 0 || !isLogged) {
+                    timers.onAppended(index);
+                }
+                mayBeDueAgain = true;
+            } else if (input instanceof Input.ChangeSettings) {
+                settingsChange.end(index);
+                mayBeDueAgain = true;
+            } else if (input instanceof Input.ChangeKeyLimits) {
+                keyLimitsChange.end(index);
+            }
+        }
+        return mayBeDueAgain;
+    }
+}

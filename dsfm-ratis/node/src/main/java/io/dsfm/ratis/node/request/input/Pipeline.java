@@ -1,0 +1,65 @@
+package io.dsfm.ratis.node.request.input;
+
+import io.dsfm.ratis.core.EntryId;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The entries that this leader has appended and whose results are not released yet. Decides whether another may follow.
+ *
+ * <p>Pipelining hides latency only while entries do not queue. During {@link Congestion}, a small entry would only add
+ * its fixed cost to the queue, so its inputs wait for a release or for more inputs.
+ *
+ * <p>Threading: any thread.
+ */
+final class Pipeline {
+
+    /** During congestion, a new entry needs this many inputs, or this many bytes, for each entry in flight. */
+    static final int WORTHWHILE_INPUTS = 32;
+
+    static final int WORTHWHILE_BYTES = 32 << 10;
+
+    /** Inputs do not wait for an entry that is older than this. At that spacing, the cost of entries is negligible. */
+    static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private record Entry(EntryId id, long appendedNanos) {}
+
+    private final ArrayDeque<Entry> entries = new ArrayDeque<>();
+    private final Congestion congestion = new Congestion();
+    private final int limit;
+
+    Pipeline(int limit) {
+        this.limit = limit;
+    }
+
+    /** Adds an appended entry. Within a term, entries must be added in index order. */
+    synchronized void add(EntryId entry, long appendedNanos) {
+        entries.add(new Entry(entry, appendedNanos));
+    }
+
+    /** Drops the entries of other terms. They may have been truncated, and would then never be released. */
+    synchronized void onTerm(long term) {
+        while (!entries.isEmpty() && entries.element().id().term() != term) {
+            entries.remove();
+        }
+    }
+
+    /** Drops the entries up to {@code throughIndex}, inclusive. */
+    synchronized void onReleased(long throughIndex, long nowNanos) {
+        while (!entries.isEmpty() && entries.element().id().index() <= throughIndex) {
+            congestion.onLatency(nowNanos - entries.remove().appendedNanos(), nowNanos);
+        }
+    }
+
+    synchronized boolean isFull() {
+        return entries.size() >= limit;
+    }
+
+    /** Whether an entry of this size should wait although the pipeline may have room. */
+    synchronized boolean holdsBack(int inputs, long bytes, long nowNanos) {
+        return inputs < entries.size() * WORTHWHILE_INPUTS
+                && bytes < (long) entries.size() * WORTHWHILE_BYTES
+                && congestion.isCongested()
+                && nowNanos - entries.getLast().appendedNanos() < HOLD_NANOS;
+    }
+}

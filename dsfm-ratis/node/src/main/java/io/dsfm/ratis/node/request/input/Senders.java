@@ -1,0 +1,63 @@
+package io.dsfm.ratis.node.request.input;
+
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.network.gateway.OutcomeSink;
+import io.dsfm.ratis.proto.Refusal;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers which connection sent each of an entry's inputs, in case the entry is refused. Consecutive inputs from one
+ * connection share a slot.
+ *
+ * <p>Threading: one thread at a time.
+ */
+final class Senders {
+
+    private @Nullable OutcomeSink[] sinks = new OutcomeSink[2];
+    /** The number of consecutive inputs of each sink. */
+    private int[] counts = new int[2];
+
+    private int slots;
+
+    /** Records the sender of the next input; null if no client is waiting for it. */
+    void add(@Nullable OutcomeSink sink) {
+        if (slots == 0 || sinks[slots - 1] != sink) {
+            if (slots == sinks.length) {
+                sinks = Arrays.copyOf(sinks, 2 * slots);
+                counts = Arrays.copyOf(counts, 2 * slots);
+            }
+            sinks[slots++] = sink;
+        }
+        counts[slots - 1]++;
+    }
+
+    /**
+     * Tells the senders, in order, that their inputs did not enter the log.
+     *
+     * @param leaderInputs the number of the leader's own inputs, which come first in the entry
+     */
+    void refuse(byte[] entry, int leaderInputs, Refusal why) {
+        List<Input> inputs = InputBatchCodec.decode(0, 0, entry).inputs();
+        int first = leaderInputs;
+        for (int slot = 0; slot < slots; slot++) {
+            OutcomeSink sink = sinks[slot];
+            if (sink != null) {
+                inputs.subList(first, first + counts[slot]).forEach(input -> sink.onRefused(refusal(input, why)));
+            }
+            first += counts[slot];
+        }
+    }
+
+    private static Refusal refusal(Input input, Refusal why) {
+        Refusal.Builder refusal = why.toBuilder();
+        if (input instanceof Input.Submit submit) {
+            refusal.setClientId(submit.clientId()).setRequestNumber(submit.requestNumber());
+        } else if (input instanceof Input.OpenSession open) {
+            refusal.setClientId(open.clientId()).setCorrelationId(open.correlationId());
+        }
+        return refusal.build();
+    }
+}

@@ -1,0 +1,114 @@
+package io.dsfm.ratis.node.request.input;
+
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatchCodec;
+import io.dsfm.ratis.core.Owner;
+import io.dsfm.ratis.core.ReleaseLevel;
+import io.dsfm.ratis.core.RequestKey;
+import io.dsfm.ratis.network.gateway.OutcomeSink;
+import io.dsfm.ratis.network.gateway.SubmitReader;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients' inputs that will share a log entry, already in the entry's format. Reused for many entries.
+ *
+ * <p>Threading: guarded by the {@link InputQueue}; after {@link InputQueue#poll}, the input path's duty cycle.
+ */
+final class WaitingEntry {
+
+    private final int bytesMax;
+    private ByteBuffer encoded = ByteBuffer.allocate(0);
+    private Senders senders = new Senders();
+    private int inputs;
+    private int payloadBytes;
+    private boolean hasKey;
+    private boolean isUrgent;
+
+    /** Creates an entry whose buffer grows beyond {@code bytesMax} only for an input that needs it. */
+    WaitingEntry(int bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    void add(SubmitReader request, Owner sender, @Nullable RequestKey key, String caller, OutcomeSink sink) {
+        int length = request.inputBytes();
+        ReleaseLevel level = InputPath.level(request);
+        makeRoom(InputBatchCodec.submitBytes(sender, key, caller, length));
+        InputBatchCodec.writeCaller(encoded, caller);
+        InputBatchCodec.writeSender(encoded, sender, key);
+        InputBatchCodec.writeSubmit(
+                encoded,
+                request.clientId(),
+                request.sessionId(),
+                request.requestNumber(),
+                request.acknowledgedThrough(),
+                request.skip(),
+                level,
+                length);
+        request.copyInput(encoded.array(), encoded.position());
+        encoded.position(encoded.position() + length);
+        senders.add(sink);
+        inputs++;
+        payloadBytes += length;
+        hasKey |= key != null;
+        isUrgent |= level != ReleaseLevel.LOCAL;
+    }
+
+    void add(Input input, @Nullable OutcomeSink sink) {
+        makeRoom(InputBatchCodec.sizeBytes(input));
+        InputBatchCodec.write(encoded, input);
+        senders.add(sink);
+        inputs++;
+        isUrgent |= input instanceof Input.OpenSession;
+    }
+
+    private void makeRoom(int bytes) {
+        if (encoded.remaining() < bytes) {
+            int capacity = Math.max(encoded.position() + bytes, Math.min(2 * encoded.capacity(), bytesMax));
+            encoded = ByteBuffer.allocate(capacity).put(encoded.flip());
+        }
+    }
+
+    void copyTo(ByteBuffer entry) {
+        entry.put(encoded.array(), 0, encoded.position());
+    }
+
+    /** Returns the senders of the inputs. They stay valid after {@link #clear}. */
+    Senders senders() {
+        return senders;
+    }
+
+    int inputs() {
+        return inputs;
+    }
+
+    int sizeBytes() {
+        return encoded.position();
+    }
+
+    int payloadBytes() {
+        return payloadBytes;
+    }
+
+    int capacityBytes() {
+        return encoded.capacity();
+    }
+
+    boolean hasKey() {
+        return hasKey;
+    }
+
+    /** Whether a result waits for replication even if the group's release level is {@code local}. */
+    boolean isUrgent() {
+        return isUrgent;
+    }
+
+    void clear() {
+        encoded.clear();
+        senders = new Senders();
+        inputs = 0;
+        payloadBytes = 0;
+        hasKey = false;
+        isUrgent = false;
+    }
+}

@@ -1,5 +1,0 @@
-/** The result stream: committed results are checked, retained for a while and sent to subscribers. */
-@NullMarked
-package io.dsfm.ratis.node.results;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Retention for the result stream: the newest results in memory and more on disk, in files that contain only result
- * records. It knows nothing of the network, Raft or subscribers.
- */
-@NullMarked
-package io.dsfm.ratis.node.results.store;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,112 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.config.Erasure;
+import io.dsfm.ratis.raft.Raft;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Keeps a node's files within the configured ages. A <em>step</em> is an eighth of the limit for the log.
+ *
+ * <pre>
+ * every step        close the open segment; the leader appends an entry, so that log time passes in an idle group
+ * after two steps   take a new snapshot
+ * after four steps  delete a snapshot, and the log up to the next one
+ * </pre>
+ *
+ * <p>Threading: a thread of its own.
+ */
+public final class Eraser {
+
+    private static final long POLL_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("erasure"));
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+    private final OldestData data;
+    private final Snapshots snapshots;
+    private final Raft log;
+    private final Runnable expireReplies;
+    private long rolledNanos;
+    private long appendedNanos;
+    private long compactedIndex;
+
+    public Eraser(OldestData data, Snapshots snapshots, Raft log, Runnable expireReplies) {
+        this.data = data;
+        this.snapshots = snapshots;
+        this.log = log;
+        this.expireReplies = expireReplies;
+    }
+
+    public void start(Erasure limits) {
+        long stepNanos = limits.log().toNanos() / 8;
+        long pollNanos = Math.min(
+                POLL_NANOS_MAX, Math.min(stepNanos / 4, limits.results().toNanos() / 32));
+        var unused = thread.scheduleWithFixedDelay(() -> poll(stepNanos), 0, pollNanos, TimeUnit.NANOSECONDS);
+    }
+
+    public void stop() throws InterruptedException {
+        thread.shutdown();
+        thread.awaitTermination(POLL_NANOS_MAX, TimeUnit.NANOSECONDS);
+    }
+
+    private void poll(long stepNanos) {
+        try {
+            long nowNanos = data.logTime().getAsLong();
+            data.execution().stream().expire(nowNanos);
+            if (Math.abs(nowNanos - rolledNanos) >= stepNanos) { // a follower's time may go back to the leader's
+                log.closeSegment();
+                rolledNanos = nowNanos;
+                compactedIndex = 0; // a reader may have held back the last purge
+            }
+            if (log.isLeaderReady() && nowNanos - appendedNanos >= stepNanos) {
+                expireReplies.run();
+                appendedNanos = nowNanos;
+            }
+            if (snapshots.isIdle() && !snapshots.isRestoring()) {
+                renewSnapshots(nowNanos, stepNanos);
+            }
+        } catch (IOException | RuntimeException e) {
+            warning.log(
+                    LoggerFactory.getLogger(Eraser.class), Level.WARN, "", "cannot erase old data, will retry: " + e);
+        }
+    }
+
+    private void renewSnapshots(long nowNanos, long stepNanos) throws IOException {
+        long keptIndex = 0;
+        boolean hasRecent = false;
+        for (SnapshotName each : data.store().list()) { // newest first
+            long ageNanos = nowNanos
+                    - SnapshotFile.timestampOf(each.file(), data.store().identity());
+            hasRecent |= ageNanos < 2 * stepNanos;
+            // Followers and archivers may still be reading the entries of a very new snapshot.
+            if (ageNanos < 4 * stepNanos && ageNanos >= Math.min(2 * stepNanos, 6 * POLL_NANOS_MAX)) {
+                keptIndex = each.index();
+            }
+        }
+        if (keptIndex > compactedIndex) {
+            snapshots.deleteBefore(keptIndex);
+            compactedIndex = keptIndex;
+            for (Path file : data.setAside()) {
+                if (OldestData.modifiedNanos(file) < nowNanos - 4 * stepNanos) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+        if (!hasRecent
+                && data.execution().feed().committed().index()
+                        > Math.max(0, data.store().latestIndex())) {
+            var unused = snapshots.take(); // it reports its own failure
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.dsfm.ratis.node.snapshot;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.raft.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.segment.SegmentFile;
+import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.disk.FileTree;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the log time of a node's oldest data of each kind.
+ *
+ * <p>Threading: any thread; reads the start of a few files.
+ */
+public record OldestData(SnapshotStore store, Execution execution, LongSupplier logTime) {
+
+    private static final long NONE = Long.MAX_VALUE;
+
+    public void register(MetricRegistry metrics, Callable<Long> archiveNanos) {
+        Map<String, Callable<Long>> kinds = Map.of(
+                "snapshots",
+                this::snapshotNanos,
+                "log",
+                this::logNanos,
+                "archive",
+                archiveNanos,
+                "results",
+                execution.stream()::oldestNanos,
+                "replies",
+                () -> execution.mostAdvanced().progress().oldestReplyNanos(),
+                "set-aside",
+                () -> setAside().stream().map(OldestData::modifiedNanos).reduce(NONE, Math::min));
+        kinds.forEach((kind, oldest) ->
+                metrics.register("data.oldestMillis." + kind, (Gauge<@Nullable Long>) () -> ageMillis(oldest)));
+    }
+
+    private @Nullable Long ageMillis(Callable<Long> oldest) {
+        try {
+            return Math.max(0, logTime.getAsLong() - oldest.call()) / 1_000_000;
+        } catch (Exception e) {
+            return null; // unknown, since the file is damaged or was just deleted
+        }
+    }
+
+    private long snapshotNanos() throws IOException {
+        List<Path> files = store.files();
+        return files.isEmpty() ? NONE : SnapshotFile.timestampOf(files.get(files.size() - 1), store.identity());
+    }
+
+    private long logNanos() throws IOException, DamagedDataException, DamagedSegmentException {
+        long[] found = {NONE};
+        List<SegmentName> all = SegmentName.in(store.directory().segments());
+        for (int i = 0; i < all.size() && found[0] == NONE; i++) {
+            try (SegmentFile segment = new SegmentFile(all.get(i))) {
+                segment.read(entry -> {
+                    found[0] = entry.hasInputs() ? entry.decode().timestampNanos() : NONE;
+                    return !entry.hasInputs();
+                });
+            }
+        }
+        return found[0];
+    }
+
+    /** Lists damaged snapshots, and those that have not arrived completely. */
+    List<Path> setAside() throws IOException {
+        List<Path> files = FileTree.list(store.directory().snapshots(), "*.{damaged,corrupt*}");
+        for (Path transfer : FileTree.list(store.directory().temporary(), "snapshot-*")) {
+            files.addAll(FileTree.files(transfer));
+        }
+        return files;
+    }
+
+    static long modifiedNanos(Path file) {
+        long millis = file.toFile().lastModified();
+        return millis == 0 ? NONE : millis * 1_000_000;
+    }
+}

@@ -1,0 +1,180 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.core.MachineLostException;
+import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.raft.storage.InterruptedPurge;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.support.disk.DeferredDeletion;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.support.thread.Fatal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads snapshots into the instances: one that the leader has sent, or a starting node's newest, which is restored
+ * after the node has joined its group.
+ *
+ * <p>Ratis needs only the snapshot's last entry, which is in the file's name. The content is verified and loaded in the
+ * background, while the node already stores entries and votes. If the content is damaged, the instances restore an
+ * older snapshot and replay the log from there. Ratis need not know, because those entries are committed.
+ *
+ * <p>The state is restored before joining in two cases:
+ *
+ * <ul>
+ *   <li>The snapshot's header or length is wrong.
+ *   <li>Log segments must be deleted, which only a verified snapshot justifies.
+ * </ul>
+ *
+ * <p>Threading: the starting thread calls {@link #prepare}. The restore runs on its own thread and holds this
+ * object's lock, so that a snapshot from the leader is loaded only after the restore has ended.
+ */
+public final class SnapshotLoader {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotLoader.class);
+
+    private final Execution execution;
+    private final SnapshotStore store;
+    private final Runnable onDeferred;
+    private final Fatal fatal;
+    private final CompletableFuture<Void> outcome = new CompletableFuture<>();
+    /** The snapshot that remains to be restored after joining, or null. */
+    private volatile @Nullable SnapshotName deferred;
+
+    private volatile boolean isSuperseded;
+
+    /** The snapshots that an installation replaces. Ratis deletes them under the lock that votes and heartbeats need. */
+    private volatile DeferredDeletion replaced = DeferredDeletion.of(List.of());
+
+    /** {@code onDeferred} runs if the node will join its group before it has its state. */
+    public SnapshotLoader(Execution execution, SnapshotStore store, Runnable onDeferred, Fatal fatal) {
+        this.execution = execution;
+        this.store = store;
+        this.onDeferred = onDeferred;
+        this.fatal = fatal;
+    }
+
+    /**
+     * Positions execution at the newest snapshot, before the log is opened.
+     *
+     * @return the snapshot after which the log continues, or null if there is none
+     */
+    public @Nullable SnapshotName prepare() throws IOException {
+        Path segments = store.directory().segments();
+        SnapshotName assumed = store.assumeNewest();
+        if (assumed != null && !InterruptedPurge.isPending(segments, assumed.entry())) {
+            execution.deferRestore(assumed.entry());
+            deferred = assumed;
+            onDeferred.run();
+            return assumed;
+        }
+        SnapshotName newest = store.findNewest();
+        if (newest != null) {
+            InterruptedPurge.finish(segments, newest.entry());
+            execution.restore(newest.file(), store.identity(), newest.entry());
+        }
+        outcome.complete(null);
+        return newest;
+    }
+
+    /** Starts the deferred restore, if there is one. The log must be open. */
+    public void start() {
+        SnapshotName assumed = deferred;
+        if (assumed != null) {
+            LOG.info("restoring the state; this node already stores entries and votes: snapshot={}", assumed.file());
+            Daemons.start("restore", () -> run(assumed));
+        }
+    }
+
+    private synchronized void run(SnapshotName assumed) {
+        if (isSuperseded) {
+            return;
+        }
+        long startNanos = System.nanoTime();
+        try {
+            SnapshotName intact = store.findNewest();
+            if (intact != null && intact.index() < assumed.index()) {
+                requireLogAfter(intact);
+            }
+            execution.load(intact == null ? null : intact.file(), store.identity(), () -> isSuperseded);
+            LOG.info(
+                    "restored the state: index={}, tookMillis={}",
+                    intact == null ? 0 : intact.index(),
+                    TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
+            outcome.complete(null);
+        } catch (IOException | RuntimeException | Error e) {
+            if (isSuperseded) {
+                LOG.info("abandoned the restore, because the leader has sent a newer snapshot");
+            } else {
+                outcome.completeExceptionally(e);
+            }
+        }
+    }
+
+    private void requireLogAfter(SnapshotName older) throws IOException {
+        if (execution.feed().termAt(older.index() + 1) == UncommittedTail.NO_TERM) {
+            throw new IOException("the newest snapshot is damaged, and the log after the previous one was purged: file="
+                    + older.file());
+        }
+    }
+
+    /** Cancels the restore and suspends execution, because a snapshot from the leader is about to replace the files. */
+    public void onInstalling() throws IOException {
+        store.forceTransfers();
+        replaced.close();
+        replaced = DeferredDeletion.of(store.files());
+        isSuperseded = true;
+        execution.feed().suspend();
+    }
+
+    /** Loads the leader's snapshot, passes it to {@code onLoaded}, and resumes execution. */
+    public SnapshotName loadInstalled(Consumer<SnapshotName> onLoaded) throws IOException {
+        replaced.close();
+        synchronized (this) { // waits until a superseded restore has stopped using the store and the instances
+            deferred = null;
+        }
+        SnapshotName installed = store.onInstalled();
+        requireSameLog(installed);
+        try {
+            execution.restore(installed.file(), store.identity(), installed.entry());
+        } catch (IOException e) {
+            if (e.getCause() instanceof MachineLostException) {
+                fatal.onFatal("no instance could restore the received snapshot: " + e.getMessage(), e);
+            }
+            throw e;
+        }
+        onLoaded.accept(installed);
+        execution.open();
+        outcome.complete(null);
+        return installed;
+    }
+
+    /**
+     * Stops the node if its log conflicts with the installed snapshot. Ratis keeps a log that extends past the snapshot
+     * even if it holds a deposed leader's uncommitted entries. A restart discards that log.
+     */
+    private void requireSameLog(SnapshotName installed) throws IOException {
+        long own = execution.feed().termAt(installed.index());
+        if (own != UncommittedTail.NO_TERM && own != installed.term()) {
+            IOException failure =
+                    new IOException("this node's log conflicts with the snapshot that it received; restart the node to"
+                            + " discard the log: index=" + installed.index() + ", term=" + own + ", snapshot's term="
+                            + installed.term());
+            fatal.onFatal(String.valueOf(failure.getMessage()), failure);
+            throw failure;
+        }
+    }
+
+    /** Completes once the node has its state, and fails if the stored snapshots cannot be restored. */
+    public CompletableFuture<Void> outcome() {
+        return outcome;
+    }
+}

@@ -1,0 +1,263 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.network.peer.PeerException;
+import io.dsfm.ratis.network.peer.PeerMessage;
+import io.dsfm.ratis.network.peer.PeerNetwork;
+import io.dsfm.ratis.node.group.membership.FollowerTracker;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.node.snapshot.SnapshotTurns.Phase;
+import io.dsfm.ratis.raft.RaftStatus;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps snapshots from delaying results. The leader polls the members and grants turns as {@link SnapshotTurns}
+ * decides, and fetches its own snapshot. A follower pauses in its turn, or on its own if no leader schedules it.
+ *
+ * <p>Threading: {@link #tick} on the tick thread; the rest on any thread. Nothing blocks.
+ */
+public final class SnapshotProtocol implements AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotProtocol.class);
+
+    /** A follower that is not polled for this long has no leader, or one of an older version. */
+    private static final long UNSCHEDULED_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    private static final String WAITING_FOR_TURN = "waiting for its turn to write a snapshot";
+
+    private final PeerNetwork network;
+    private final RaftStatus log;
+    private final Execution execution;
+    private final Snapshots snapshots;
+    private final FollowerTracker followers;
+    private final SnapshotServer server;
+    private final Queue<Runnable> updates = new ConcurrentLinkedQueue<>();
+    private volatile Map<String, Long> executedIndices = Map.of();
+
+    /** The schedule of {@link #ledTerm}; null unless this node leads. */
+    private @Nullable SnapshotTurns turns;
+
+    private long ledTerm;
+    /** When this node was last polled, or last led. */
+    private long scheduledNanos = System.nanoTime();
+    /** Whether the current or last pause began while this node was a follower. */
+    private boolean isFollowersPause;
+    /** Whether the current or last pause was granted, and ends if the leader is lost. */
+    private boolean isYielding;
+    /** The newest snapshot's index when a pause was last cancelled. */
+    private long cancelledAfterIndex = Long.MIN_VALUE;
+
+    public SnapshotProtocol(
+            PeerNetwork network, RaftStatus log, Execution execution, Snapshots snapshots, FollowerTracker followers) {
+        this.network = network;
+        this.log = log;
+        this.execution = execution;
+        this.snapshots = snapshots;
+        this.followers = followers;
+        this.server = new SnapshotServer(snapshots::fileOf);
+    }
+
+    /**
+     * Advances the schedule, and this node's part in it.
+     *
+     * @param leaderTerm the term in which this node leads; negative if it does not
+     * @param others the other members, including one that is being added
+     */
+    public void tick(long leaderTerm, Collection<String> others, List<String> voters) {
+        for (Runnable update = updates.poll(); update != null; update = updates.poll()) {
+            update.run();
+        }
+        snapshots.tick();
+        SnapshotTurns schedule;
+        List<SnapshotTurns.Poll> polls;
+        synchronized (this) {
+            long nowNanos = System.nanoTime();
+            if (log.isLeader()) {
+                scheduledNanos = nowNanos;
+                cancelPause(isFollowersPause && !others.isEmpty(), "this node has become the leader");
+            } else if (log.leaderId() == null) {
+                onLeaderLost();
+            }
+            if (leaderTerm < 0) {
+                turns = null;
+                followers.onSnapshots(Set.of(), Set.of());
+                follow(nowNanos, others.isEmpty());
+                return;
+            }
+            long committedIndex = execution.feed().committed().index();
+            if (turns == null || leaderTerm != ledTerm) {
+                turns = new SnapshotTurns(nowNanos, committedIndex);
+                ledTerm = leaderTerm;
+            }
+            schedule = turns;
+            schedule.onMembers(others, voters);
+            long neededIndex = snapshots.waitingIndex();
+            polls = schedule.tick(nowNanos, committedIndex, neededIndex);
+            followers.onSnapshots(schedule.busy(), schedule.in(Phase.RESTORING));
+            executedIndices = schedule.executedIndices();
+            lead(schedule, neededIndex);
+        }
+        polls.forEach(poll -> send(schedule, leaderTerm, poll));
+    }
+
+    private void follow(long nowNanos, boolean isOnlyMember) {
+        snapshots.onSchedule(WAITING_FOR_TURN, isOnlyMember); // the only member is about to lead
+        if (snapshots.waitingIndex() != Snapshots.NONE && nowNanos - scheduledNanos >= UNSCHEDULED_NANOS) {
+            pause(0, false);
+        }
+    }
+
+    private void lead(SnapshotTurns schedule, long neededIndex) {
+        Set<String> paused = new TreeSet<>(schedule.in(Phase.PAUSED));
+        boolean isAlone = schedule.isLeaderAlone();
+        snapshots.onSchedule(
+                "waiting for the snapshot of " + (paused.isEmpty() ? "a follower" : String.join(", ", paused)),
+                isAlone);
+        if (neededIndex == Snapshots.NONE) {
+            if (snapshots.isIdle()) {
+                schedule.onSatisfied();
+            }
+            return;
+        }
+        SnapshotTurns.Source source = schedule.source().orElse(null);
+        if (source != null) {
+            snapshots.fetch(new SnapshotFetch(
+                    source,
+                    body -> network.ask(source.node(), PeerMessage.PROGRESS, body),
+                    () -> update(schedule, current -> current.onRejected(source.node()))));
+        } else if (isAlone) {
+            isFollowersPause = false;
+            isYielding = false;
+            snapshots.pause(0, snapshots.mightDelayResults());
+        }
+    }
+
+    /** Leaves a change to the next tick, so that no network thread waits for the schedule. */
+    private void update(SnapshotTurns schedule, Consumer<SnapshotTurns> change) {
+        updates.add(() -> change.accept(schedule));
+    }
+
+    private void send(SnapshotTurns schedule, long term, SnapshotTurns.Poll poll) {
+        String node = poll.node();
+        byte[] request = new SnapshotMessages.Poll(term, poll.grantIndex()).encode();
+        CompletableFuture<?> unused = network.ask(node, PeerMessage.PROGRESS, request)
+                .thenApply(this::reportOf)
+                .whenComplete((report, failure) -> update(schedule, current -> {
+                    if (failure == null) {
+                        current.onReport(node, report);
+                    } else if (SnapshotMessages.isUnsupported(failure)) {
+                        current.onReport(node, SnapshotTurns.Report.UNABLE);
+                    } else {
+                        current.onUnreachable(node);
+                    }
+                }));
+    }
+
+    private SnapshotTurns.Report reportOf(byte[] reply) {
+        SnapshotMessages.Report report = SnapshotMessages.Report.decode(ByteBuffer.wrap(reply));
+        boolean isDiverged = execution.stream().stateDigests().contradict(report.state());
+        return new SnapshotTurns.Report(
+                report.phase(), report.executedIndex(), report.newest(), report.failures(), isDiverged);
+    }
+
+    /** On the leader, returns the last index that a member has reported as executed, or 0. */
+    public long executedIndex(String node) {
+        return executedIndices.getOrDefault(node, 0L);
+    }
+
+    public CompletableFuture<byte[]> onRequest(String from, byte[] body) {
+        try {
+            ByteBuffer in = ByteBuffer.wrap(body);
+            return switch (in.get()) {
+                case SnapshotMessages.POLL ->
+                    CompletableFuture.completedFuture(
+                            onPoll(SnapshotMessages.Poll.decode(in)).encode());
+                case SnapshotMessages.READ -> server.read(SnapshotMessages.Read.decode(in));
+                default -> failed(SnapshotMessages.UNSUPPORTED);
+            };
+        } catch (BufferUnderflowException e) {
+            return failed("malformed snapshot request: from=" + from + ", bytes=" + body.length);
+        } catch (RejectedExecutionException e) {
+            return failed("this node is shutting down");
+        }
+    }
+
+    private static CompletableFuture<byte[]> failed(String reason) {
+        return CompletableFuture.failedFuture(new PeerException(reason));
+    }
+
+    private synchronized SnapshotMessages.Report onPoll(SnapshotMessages.Poll poll) {
+        if (poll.term() >= log.term()) {
+            scheduledNanos = System.nanoTime();
+            if (poll.grantIndex() != SnapshotTurns.NONE && !log.isLeader()) {
+                pause(poll.grantIndex(), true);
+            }
+        }
+        // The phase is read first: a snapshot that has ended must be visible in the fields after it.
+        Phase phase = phase();
+        return new SnapshotMessages.Report(
+                phase,
+                execution.executed().index(),
+                snapshots.newest(),
+                snapshots.failures(),
+                execution.stream().stateDigests().newest());
+    }
+
+    private Phase phase() {
+        if (snapshots.isRestoring()) {
+            return Phase.RESTORING;
+        }
+        if (!execution.isFit()) {
+            return Phase.UNABLE;
+        }
+        if (snapshots.isPausing()) {
+            return Phase.PAUSED;
+        }
+        if (snapshots.waitingIndex() != Snapshots.NONE) {
+            return Phase.WAITING;
+        }
+        return snapshots.isIdle() ? Phase.IDLE : Phase.WORKING;
+    }
+
+    private void pause(long index, boolean isGranted) {
+        if (snapshots.pause(index, false)) {
+            isFollowersPause = true;
+            // Not twice in a row: if leaders change faster than snapshots complete, the log would grow without bound.
+            isYielding = isGranted && snapshots.newest().index() != cancelledAfterIndex;
+        }
+    }
+
+    /**
+     * Ends a granted pause. This node may have the longest log, and then no leader can be elected until it has executed
+     * that log.
+     */
+    public synchronized void onLeaderLost() {
+        cancelPause(isYielding, "the leader is gone");
+    }
+
+    private void cancelPause(boolean isWanted, String reason) {
+        if (isWanted && snapshots.cancelPause()) {
+            cancelledAfterIndex = snapshots.newest().index();
+            LOG.info("cancelling a snapshot because {}, will retry", reason);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

@@ -1,0 +1,104 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.support.thread.Daemons;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.agrona.CloseHelper;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves chunks of this node's snapshots to a {@link SnapshotFetch}. The file stays open between chunks, so a transfer
+ * survives its deletion.
+ *
+ * <p>Threading: any thread; the file is read on a dedicated thread.
+ */
+final class SnapshotServer implements AutoCloseable {
+
+    static final int CHUNK_BYTES_MAX = 256 << 10;
+
+    /** A transfer that is abandoned keeps its file for this long. */
+    private static final long IDLE_SECONDS = 30;
+
+    private final Function<EntryId, Path> files;
+    private final ScheduledThreadPoolExecutor executor =
+            new ScheduledThreadPoolExecutor(1, Daemons.named("snapshot-server"));
+    private @Nullable FileChannel file;
+    private EntryId entry = EntryId.NONE;
+    private @Nullable Future<?> expiry;
+
+    /** Creates a server; {@code files} maps a snapshot's last entry to its path. */
+    SnapshotServer(Function<EntryId, Path> files) {
+        this.files = files;
+        executor.setRemoveOnCancelPolicy(true);
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    CompletableFuture<byte[]> read(SnapshotMessages.Read request) {
+        return CompletableFuture.supplyAsync(() -> reply(request), executor);
+    }
+
+    private synchronized byte[] reply(SnapshotMessages.Read request) {
+        try {
+            return chunk(request);
+        } catch (IOException e) {
+            closeFile();
+            byte[] reason = e.toString().getBytes(StandardCharsets.UTF_8);
+            return ByteBuffer.allocate(Long.BYTES + reason.length)
+                    .putLong(-1)
+                    .put(reason)
+                    .array();
+        }
+    }
+
+    private byte[] chunk(SnapshotMessages.Read request) throws IOException {
+        FileChannel open = file;
+        // A new transfer reopens the file, which may have been rewritten under the same name.
+        if (open == null || request.offset() == 0 || !request.entry().equals(entry)) {
+            closeFile();
+            open = FileChannel.open(files.apply(request.entry()));
+            file = open;
+            entry = request.entry();
+        }
+        long size = open.size();
+        if (request.offset() < 0 || request.offset() >= size || request.length() <= 0) {
+            throw new EOFException("no such chunk: offset=" + request.offset() + ", sizeBytes=" + size);
+        }
+        int length = (int) Math.min(Math.min(request.length(), CHUNK_BYTES_MAX), size - request.offset());
+        ByteBuffer reply = ByteBuffer.allocate(Long.BYTES + length).putLong(size);
+        while (reply.hasRemaining()) {
+            if (open.read(reply, request.offset() + reply.position() - Long.BYTES) < 0) {
+                throw new EOFException("the file was truncated while being read");
+            }
+        }
+        if (expiry != null) {
+            expiry.cancel(false);
+        }
+        if (request.offset() + length == size || executor.isShutdown()) {
+            closeFile();
+        } else {
+            expiry = executor.schedule(this::closeFile, IDLE_SECONDS, TimeUnit.SECONDS);
+        }
+        return reply.array();
+    }
+
+    private synchronized void closeFile() {
+        CloseHelper.quietClose(file); // it was only read
+        file = null;
+    }
+
+    @Override
+    public synchronized void close() {
+        executor.shutdown();
+        closeFile();
+    }
+}

@@ -1,0 +1,373 @@
+package io.dsfm.ratis.node.snapshot;
+
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.node.instance.Instance;
+import io.dsfm.ratis.node.release.Execution;
+import io.dsfm.ratis.proto.CommandProgress;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotProblems;
+import io.dsfm.ratis.stored.snapshot.SnapshotSource;
+import io.dsfm.ratis.stored.snapshot.SnapshotStore;
+import io.dsfm.ratis.stored.snapshot.WriteControl;
+import io.dsfm.ratis.support.thread.Daemons;
+import io.dsfm.ratis.wire.RateLimitedWarning;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Collects this node's needs for a snapshot, runs one {@link SnapshotJob} at a time to meet them, publishes the result
+ * and compacts the log.
+ *
+ * <p>A frozen view delays nothing, so it is written immediately. Otherwise the node {@linkplain #waitingIndex waits} until
+ * the group's coordination tells it to {@link #pause} an instance or to {@link #fetch} another node's snapshot.
+ *
+ * <p>Threading: any thread; only {@link #close} and {@link #deleteBefore} block. Ratis's apply thread calls {@link #onCommitted}.
+ */
+public final class Snapshots {
+
+    /** Stands for an index when no snapshot is needed. */
+    public static final long NONE = -1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+    private static final String OWN = "this node's own snapshot";
+
+    private final NodeConfig.Snapshots policy;
+    private final SnapshotStore store;
+    private final Execution execution;
+    private final DataVersion version;
+    private final LongConsumer purge;
+    private final SnapshotProblems problems;
+    private final Runnable beforeSeal;
+    private final RateLimitedWarning warning = new RateLimitedWarning();
+    /** Held while the data directory is changed, so that it does not change after {@link #close}. */
+    private final Object directoryLock = new Object();
+
+    private final List<Need> needs = new ArrayList<>();
+    private volatile @Nullable SnapshotJob job;
+    /** Whether the current needs cannot be met with a frozen view. */
+    private boolean isWaiting;
+
+    private final AtomicLong entriesSince = new AtomicLong();
+    private final AtomicLong bytesSince = new AtomicLong();
+    private volatile long lastSizeBytes;
+    private long failures;
+    private volatile boolean isClosed;
+    private volatile String waitingFor = "starting a snapshot";
+    private volatile boolean isLeaderAlone;
+
+    /** A need for a snapshot that includes {@code index}. */
+    private record Need(long index, CompletableFuture<Taken> taken) {}
+
+    public record Taken(SnapshotName stored, long sequence, long sizeBytes) {}
+
+    /** The step in which jobs differ. */
+    private interface Drafting {
+        SnapshotJob.@Nullable Draft draft(SnapshotJob job) throws IOException;
+    }
+
+    /**
+     * Creates the component.
+     *
+     * @param policy when to take snapshots and how many to keep
+     * @param purge called with the last index that the log no longer needs
+     * @param beforeSeal runs before the final fsync of each file, so that a test can hold a job there
+     */
+    public Snapshots(
+            NodeConfig.Snapshots policy,
+            SnapshotStore store,
+            Execution execution,
+            DataVersion version,
+            LongConsumer purge,
+            SnapshotProblems problems,
+            Runnable beforeSeal) {
+        this.policy = policy;
+        this.store = store;
+        this.execution = execution;
+        this.version = version;
+        this.purge = purge;
+        this.problems = problems;
+        this.beforeSeal = beforeSeal;
+    }
+
+    /** Counts a committed entry, and asks for a snapshot if one is due. */
+    public void onCommitted(int sizeBytes) {
+        long entries = entriesSince.incrementAndGet();
+        long bytes = bytesSince.addAndGet(sizeBytes);
+        if (entries >= policy.everyEntries() && entries >= entriesForKeys()
+                || bytes >= everyBytes(policy.everyBytes(), lastSizeBytes)) {
+            // A follower's snapshot from the second half of the interval saves writing another.
+            onDue(execution.feed().committed().index() - entries / 2);
+        }
+    }
+
+    private synchronized void onDue(long index) {
+        if (isIdle()) {
+            CompletableFuture<Taken> unused = need(Math.max(0, index));
+            resetInterval();
+        }
+    }
+
+    /** Each snapshot rewrites all idempotency keys. The limit bounds the replay, and the heap for the log's index. */
+    private long entriesForKeys() {
+        return Math.min(execution.mostAdvanced().progress().keys().keys() / 4, 8L * policy.everyEntries());
+    }
+
+    /** The log bytes between snapshots. The interval grows with the last snapshot's size, up to a limit. */
+    static long everyBytes(long configured, long lastSizeBytes) {
+        return Math.max(configured, Math.min(4 * lastSizeBytes, 16 * configured));
+    }
+
+    private void resetInterval() {
+        entriesSince.set(0);
+        bytesSince.set(0);
+    }
+
+    /** Asks for a snapshot that includes every entry that this node has executed or knows to be committed. */
+    public CompletableFuture<Taken> take() {
+        return need(Math.max(execution.feed().committed().index(), execution.executedOfLog()));
+    }
+
+    private synchronized CompletableFuture<Taken> need(long index) {
+        if (isClosed) {
+            return CompletableFuture.failedFuture(shuttingDown());
+        }
+        Need need = new Need(index, new CompletableFuture<>());
+        needs.add(need);
+        return need.taken();
+    }
+
+    /** Starts on pending needs, by trying a frozen view. Called periodically. */
+    public synchronized void tick() {
+        boolean isUnfit = !execution.isFit();
+        if (!needs.isEmpty() && (!isWaiting || isUnfit) && !isRestoring()) {
+            // If no instance is trusted, this job fails the needs.
+            start(new WriteControl(true), leastNeeded(), false, SnapshotJob::freeze);
+        }
+    }
+
+    /** Whether the instances are loading a snapshot. */
+    public boolean isRestoring() {
+        return execution.isRestoring() || !execution.feed().isOpen();
+    }
+
+    /** If this node waits for {@link #pause} or {@link #fetch}, the index that it needs; otherwise {@link #NONE}. */
+    public synchronized long waitingIndex() {
+        return isWaiting && job == null ? leastNeeded() : NONE;
+    }
+
+    private long leastNeeded() {
+        return needs.stream().mapToLong(this::indexOf).min().orElse(NONE);
+    }
+
+    /** The index that a need still asks for, since its last entries may have been truncated. */
+    private long indexOf(Need need) {
+        return Math.min(need.index(), execution.feed().lastIndex());
+    }
+
+    /**
+     * Writes a snapshot even if that pauses an instance.
+     *
+     * @param index an index that the snapshot must include, besides this node's own needs
+     * @param areResultsWaiting whether results wait for this instance, so that it should write at full speed
+     * @return false if another job is running
+     */
+    public synchronized boolean pause(long index, boolean areResultsWaiting) {
+        long needed = needs.stream().mapToLong(this::indexOf).reduce(Math.max(0, index), Math::max);
+        boolean isFree = job == null;
+        start(new WriteControl(!areResultsWaiting), needed, true, SnapshotJob::pause);
+        return isFree;
+    }
+
+    /** Adopts another node's snapshot. Does nothing while another job is running. */
+    public synchronized void fetch(SnapshotSource source) {
+        start(new WriteControl(true), 0, false, running -> running.fetch(source));
+    }
+
+    /** Ends a pause at the state machine's next write. The needs remain. Returns whether there was a pause to end. */
+    public synchronized boolean cancelPause() {
+        if (job == null || !job.isPausing() || job.isCancelled()) {
+            return false;
+        }
+        job.cancel();
+        return true;
+    }
+
+    public synchronized boolean isPausing() {
+        return job != null && job.isPausing();
+    }
+
+    public synchronized boolean isIdle() {
+        return job == null && needs.isEmpty();
+    }
+
+    /** The number of jobs that have failed since the node started. */
+    public synchronized long failures() {
+        return failures;
+    }
+
+    /** The last entry in the newest snapshot. */
+    public EntryId newest() {
+        return store.latestEntry();
+    }
+
+    public Path fileOf(EntryId entry) {
+        return store.directory().snapshot(entry).file();
+    }
+
+    /**
+     * Records what the group's schedule has in store for this node.
+     *
+     * @param activity the progress text for the time before {@link #pause} or {@link #fetch}
+     * @param isAlone whether this node leads, or is about to, and no member could supply its snapshot
+     */
+    public void onSchedule(String activity, boolean isAlone) {
+        waitingFor = activity;
+        isLeaderAlone = isAlone;
+    }
+
+    /** Whether a snapshot might delay results, because the leader would have to pause its only trusted instance. */
+    public boolean mightDelayResults() {
+        return isLeaderAlone
+                && execution.instances().stream().filter(Instance::isTrusted).count() < 2;
+    }
+
+    public CommandProgress progress() {
+        SnapshotJob running = job;
+        return running != null
+                ? running.progress()
+                : SnapshotJob.working(isRestoring() ? "loading the previous snapshot" : waitingFor);
+    }
+
+    private void start(WriteControl control, long neededIndex, boolean isPausing, Drafting drafting) {
+        if (job != null || isClosed) {
+            return;
+        }
+        SnapshotJob started = new SnapshotJob(execution, store, control, neededIndex, isPausing);
+        Daemons.start("snapshot", () -> run(started, drafting));
+        job = started;
+        resetInterval();
+    }
+
+    private void run(SnapshotJob running, Drafting drafting) {
+        try {
+            SnapshotJob.Draft draft = drafting.draft(running);
+            if (draft == null) {
+                end(true, need -> false);
+                return;
+            }
+            Taken taken = publish(running, draft);
+            problems.onSucceeded(OWN);
+            end(false, need -> indexOf(need) <= taken.stored().index())
+                    .forEach(need -> need.taken().complete(taken));
+        } catch (IOException | RuntimeException | Error e) { // a frozen view runs application code on this thread
+            if (e instanceof SnapshotJob.ObsoleteException || running.isCancelled()) {
+                LOG.debug("snapshot abandoned, will retry: {}", e.getMessage());
+                end(false, need -> false);
+            } else {
+                onFailed(e);
+            }
+        }
+    }
+
+    private void onFailed(Throwable failure) {
+        if (!(failure instanceof SnapshotJob.NothingToTakeException)) {
+            problems.onFailed(OWN, failure.toString());
+            warning.log(
+                    LOG, Level.WARN, "not taken", "snapshot failed, keeping the log until the next one: " + failure);
+        }
+        synchronized (this) {
+            failures++;
+        }
+        end(false, need -> true).forEach(need -> need.taken().completeExceptionally(failure));
+    }
+
+    /** Ends the job, and removes and returns the needs that it has settled. */
+    private synchronized List<Need> end(boolean mustWait, Predicate<Need> isSettled) {
+        job = null;
+        isWaiting = mustWait;
+        List<Need> settled = needs.stream().filter(isSettled).toList();
+        needs.removeAll(settled);
+        return settled;
+    }
+
+    private Taken publish(SnapshotJob running, SnapshotJob.Draft draft) throws IOException {
+        Taken taken;
+        try {
+            beforeSeal.run();
+            var sealed = running.seal(draft);
+            synchronized (directoryLock) {
+                if (isClosed) {
+                    throw new SnapshotJob.ObsoleteException("the node is shutting down");
+                }
+                SnapshotName stored = store.publish(draft.file(), sealed);
+                version.update();
+                taken = new Taken(stored, draft.sequence(), Files.size(stored.file()));
+            }
+        } finally {
+            store.discard(draft.file()); // already gone if it was published
+        }
+        LOG.info(
+                "snapshot taken: index={}, sequence={}, bytes={}, source={}",
+                taken.stored().index(),
+                taken.sequence(),
+                taken.sizeBytes(),
+                draft.source());
+        lastSizeBytes = taken.sizeBytes();
+        running.awaitRollbacks();
+        compact();
+        return taken;
+    }
+
+    private void compact() {
+        try {
+            List<SnapshotName> all = store.list();
+            if (all.size() >= policy.kept()) {
+                deleteBefore(all.get(policy.kept() - 1).index());
+            }
+        } catch (IOException e) {
+            warning.log(LOG, Level.WARN, "not removed", "could not delete old snapshots: " + e);
+        }
+    }
+
+    /** Deletes the snapshots before the one at {@code index}, and the log that this one covers. */
+    public void deleteBefore(long index) throws IOException {
+        synchronized (directoryLock) {
+            if (!isClosed) {
+                store.deleteBefore(index);
+                purge.accept(index);
+            }
+        }
+    }
+
+    /** Cancels the job, so that shutdown does not wait for it, and fails all needs. Waits only for a rename. */
+    public void close() {
+        List<Need> failed;
+        synchronized (directoryLock) {
+            isClosed = true;
+        }
+        synchronized (this) {
+            if (job != null) {
+                job.cancel();
+            }
+            failed = List.copyOf(needs);
+            needs.clear();
+        }
+        failed.forEach(need -> need.taken().completeExceptionally(shuttingDown()));
+    }
+
+    private static IOException shuttingDown() {
+        return new IOException("the node is shutting down");
+    }
+}

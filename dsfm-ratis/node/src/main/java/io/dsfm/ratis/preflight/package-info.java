@@ -1,7 +1,0 @@
-/**
- * Checks a configuration against the machine before a node starts: variants, ports, file permissions and cores.
- */
-@NullMarked
-package io.dsfm.ratis.preflight;
-
-import org.jspecify.annotations.NullMarked;

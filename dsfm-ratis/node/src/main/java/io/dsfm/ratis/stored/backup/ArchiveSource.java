@@ -1,0 +1,186 @@
+package io.dsfm.ratis.stored.backup;
+
+import io.dsfm.ratis.application.jar.StoredJar;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.EntryMark;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Skips;
+import io.dsfm.ratis.core.UncommittedTail;
+import io.dsfm.ratis.proto.ArchiveOffer;
+import io.dsfm.ratis.proto.ArchivePosition;
+import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.proto.Status;
+import io.dsfm.ratis.raft.LogReader;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.stored.backup.format.BackupEntry;
+import io.dsfm.ratis.stored.backup.format.BackupHeader;
+import io.dsfm.ratis.stored.backup.format.BackupWriter;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Gives an archiver this node's log, snapshots and jars.
+ *
+ * <p>Threading: any thread that may block.
+ */
+public record ArchiveSource(
+        RaftDirectory group,
+        LogReader log,
+        Supplier<Skips> skips,
+        Supplier<Status> status,
+        LongSupplier executedIndex,
+        ArchiveHolds holds) {
+
+    /** A chunk ends with the entry that reaches this size. */
+    public static final int CHUNK_BYTES = 4 << 20;
+
+    ArchiveOffer offer(ArchivePosition position) {
+        try {
+            return compare(position);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private ArchiveOffer compare(ArchivePosition position) throws IOException {
+        long nowMillis = System.currentTimeMillis(); // first, so that the status covers all before it
+        Status now = currentStatus();
+        boolean isForeign = isForeign(position, now);
+        if (!isForeign) {
+            holds.onPosition(position);
+        }
+        long purgedIndex = Math.max(0, log.startIndex() < 0 ? now.getSnapshotIndex() : log.startIndex() - 1);
+        if (purgedIndex == position.getIndex() && now.getAppliedIndex() > purgedIndex && !canCompare(position, now)) {
+            purgedIndex++; // a gap of one entry, rather than an unchecked join
+        }
+        return ArchiveOffer.newBuilder()
+                .setStatus(now)
+                .setTimeMillis(nowMillis)
+                .setForeign(isForeign)
+                .setPurgedIndex(purgedIndex)
+                .addAllJars(StoredJar.in(dataDirectory()).stream()
+                        .map(StoredJar::name)
+                        .toList())
+                .build();
+    }
+
+    /** Corrects the applied index, which may count a truncated entry, or the one in which an instance threw. */
+    private Status currentStatus() {
+        Status now = status.get();
+        long finishedIndex = Math.min(now.getReleasedIndex(), now.getAppliedIndex() - 1); // even if none is trusted
+        long index = Math.max(finishedIndex, executedIndex.getAsLong());
+        return now.toBuilder().setAppliedIndex(index).build();
+    }
+
+    /**
+     * The id is not enough, because two identical restores share it. Their terms differ (log matching, Raft §5.3). After a
+     * disk was reverted, only the content of the entries does.
+     */
+    private boolean isForeign(ArchivePosition position, Status now) throws IOException {
+        if (!position.getGroupIdentity().isEmpty()
+                && !position.getGroupIdentity().equals(now.getGroupIdentity())) {
+            return true;
+        }
+        long term = log.termAt(position.getIndex());
+        if (position.getEntryDigest() != EntryMark.UNKNOWN && term == position.getTerm()) {
+            boolean differs = digestAt(position.getIndex()) != position.getEntryDigest();
+            return differs && log.termAt(position.getIndex()) == term; // unless it was purged meanwhile
+        }
+        // A leader has every entry that was committed in its own term or earlier.
+        return position.getIndex() > now.getLastLogIndex()
+                ? now.getLeaderReady() && now.getTerm() >= position.getTerm() && position.getTerm() > 0
+                : position.getIndex() <= now.getCommitIndex()
+                        && position.getTerm() > 0
+                        && term != UncommittedTail.NO_TERM
+                        && term != position.getTerm();
+    }
+
+    private long digestAt(long index) throws IOException {
+        InputBatch entry = log.read(index);
+        return entry == null
+                ? EntryMark.UNKNOWN
+                : EntryMark.of(entry.term(), index, entry.bytes()).digest();
+    }
+
+    /** Whether this node still has the archive's last entry, or a snapshot that ends with it. */
+    private boolean canCompare(ArchivePosition position, Status now) throws IOException {
+        if (position.getEntryDigest() == EntryMark.UNKNOWN
+                || log.termAt(position.getIndex()) != UncommittedTail.NO_TERM) {
+            return true;
+        }
+        Path file = group.snapshot(new EntryId(position.getTerm(), position.getIndex()))
+                .file();
+        var identity = new SnapshotFile.Identity(now.getGroup(), now.getApplication(), now.getSpecificationVersion());
+        try {
+            return SnapshotFile.timestampOf(file, identity) == position.getTimestampNanos();
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    void write(BackupRequest request, BackupHeader.Origin origin, OutputStream out)
+            throws IOException, DamagedDataException {
+        Status now = currentStatus();
+        if (isForeign(request.getArchive(), now)) {
+            throw new IOException("this node has another history than the archive");
+        }
+        switch (request.getPartCase()) {
+            case LOG -> {
+                var header = new BackupHeader(link(request.getArchive(), now), 0, origin, BackupHeader.NO_SNAPSHOT);
+                writeLog(request.getArchive().getIndex(), now, new BackupWriter(out, header));
+            }
+            case JAR ->
+                Files.copy(
+                        StoredJar.named(dataDirectory(), request.getJar())
+                                .orElseThrow()
+                                .file(),
+                        out);
+            default ->
+                StoredBackup.writeSnapshot(
+                        group, request.getFromOldest(), origin, now.getCommitIndex(), this::digestAt, out);
+        }
+    }
+
+    /** Returns the digest of the entry that a chunk follows. */
+    private long link(ArchivePosition position, Status now) throws IOException {
+        long digest = digestAt(position.getIndex());
+        if (digest != EntryMark.UNKNOWN) {
+            return digest;
+        } else if (now.getAppliedIndex() > position.getIndex() && !canCompare(position, now)) {
+            throw new IOException("the entry was compacted: index=" + position.getIndex());
+        }
+        return position.getEntryDigest();
+    }
+
+    /** An archived entry cannot change, so it must be executed as well as committed: until then, an operator may skip an input. */
+    private void writeLog(long afterIndex, Status now, BackupWriter writer) throws IOException {
+        Skips known = skips.get();
+        long throughIndex = known.all().stream()
+                .filter(skip -> !skip.isFinal() && log.termAt(skip.index()) == skip.term())
+                .mapToLong(skip -> skip.index() - 1)
+                .reduce(Math.min(now.getCommitIndex(), now.getAppliedIndex()), Math::min);
+        for (long index = afterIndex + 1, bytes = 0; index <= throughIndex && bytes < CHUNK_BYTES; index++) {
+            InputBatch entry = log.read(index);
+            if (entry != null) {
+                writer.entry(
+                        new BackupEntry(entry.term(), index, known.apply(entry).bytes()));
+                bytes += entry.bytes().length;
+            } else if (log.termAt(index) == UncommittedTail.NO_TERM) {
+                throw new IOException("the entry was compacted: index=" + index);
+            }
+        }
+        writer.end();
+    }
+
+    private Path dataDirectory() {
+        return group.storage().resolve("..");
+    }
+}

@@ -1,0 +1,157 @@
+package io.dsfm.ratis.stored.backup;
+
+import io.dsfm.ratis.proto.BackupPiece;
+import io.dsfm.ratis.proto.BackupRequest;
+import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
+import io.dsfm.ratis.support.thread.Daemons;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Serves backups of a running node. The receiver pulls one chunk at a time, which provides backpressure and reveals
+ * when it has gone.
+ *
+ * <p>Threading: any thread; non-blocking. Each backup runs on its own thread.
+ */
+public final class BackupSender implements AutoCloseable {
+
+    /** More than one, so that a new backup need not wait for an abandoned one to time out. */
+    private static final int TRANSFERS_MAX = 4;
+
+    private static final long CHECK_NANOS = 5_000_000;
+
+    private final ArchiveSource source;
+    private final Supplier<Origin> origin;
+    private final LongSupplier settledIndex;
+    private final LongPredicate mayYetFail;
+    private final Duration timeout;
+    private final Map<Long, BackupTransfer> transfers = new HashMap<>();
+    private final ExecutorService offers = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(256), Daemons.named("dsfm-archive-offers"));
+    private long lastId;
+
+    /**
+     * Creates a sender.
+     *
+     * @param settledIndex the highest index that is both committed and fsynced
+     * @param mayYetFail whether the group may still fail a call in the entries up to an index
+     * @param timeout how long a backup waits for the next request, and for the log to reach the requested index
+     */
+    public BackupSender(
+            ArchiveSource source,
+            Supplier<Origin> origin,
+            LongSupplier settledIndex,
+            LongPredicate mayYetFail,
+            Duration timeout) {
+        this.source = source;
+        this.origin = origin;
+        this.settledIndex = settledIndex;
+        this.mayYetFail = mayYetFail;
+        this.timeout = timeout;
+        this.lastId = System.nanoTime() & Long.MAX_VALUE >> 1; // avoids the ids of earlier runs
+    }
+
+    /** Returns the next chunk of a backup, or starts a new backup. The future fails with {@link IOException}. */
+    public synchronized CompletableFuture<BackupPiece> next(BackupRequest request) {
+        if (request.hasArchive() && request.getPartCase() == BackupRequest.PartCase.PART_NOT_SET) {
+            return CompletableFuture.completedFuture(request.getArchive())
+                    .thenApplyAsync(source::offer, offers)
+                    .thenApply(offer -> BackupPiece.newBuilder()
+                            .setOffer(offer)
+                            .setLast(true)
+                            .build());
+        }
+        CompletableFuture<BackupPiece> piece = new CompletableFuture<>();
+        try {
+            transfer(request).ask(piece);
+        } catch (IOException e) {
+            piece.completeExceptionally(e);
+        }
+        return piece;
+    }
+
+    private BackupTransfer transfer(BackupRequest request) throws IOException {
+        if (request.getBackupId() != 0) {
+            BackupTransfer known = transfers.get(request.getBackupId());
+            if (known == null) {
+                throw new IOException("unknown backup: it timed out after " + timeout.toSeconds()
+                        + " s without a request, or the node was restarted");
+            }
+            return known;
+        }
+        // Backups must not stall an archive.
+        if (transfers.size() >= (request.hasArchive() ? 4 * TRANSFERS_MAX : TRANSFERS_MAX)) {
+            throw new IOException("too many concurrent backups: limit=" + TRANSFERS_MAX);
+        }
+        long id = ++lastId;
+        BackupTransfer started = new BackupTransfer(id, timeout, out -> {
+            if (request.hasArchive()) {
+                source.write(request, origin.get(), out);
+            } else {
+                long throughIndex = awaitSettled(request.getThroughIndex());
+                awaitDecided(throughIndex);
+                StoredBackup.write(
+                        source.group(),
+                        request.getFromOldest(),
+                        request.getWithJars(),
+                        origin.get(),
+                        throughIndex,
+                        out);
+            }
+        });
+        transfers.put(id, started);
+        started.start(() -> remove(id));
+        return started;
+    }
+
+    /** Waits until {@code wantedIndex} is committed and fsynced, and returns the highest such index. */
+    private long awaitSettled(long wantedIndex) throws IOException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            long settled = settledIndex.getAsLong();
+            if (settled >= wantedIndex) {
+                return settled;
+            }
+            if (System.nanoTime() - deadlineNanos > 0 || Thread.currentThread().isInterrupted()) {
+                throw new IOException("this node has not caught up with the group's commit index: committedIndex="
+                        + settled + ", wantedIndex=" + wantedIndex + ", waited=" + timeout.toSeconds() + " s");
+            }
+            LockSupport.parkNanos(this, CHECK_NANOS);
+        }
+    }
+
+    /**
+     * Waits for the decision about a call that exceeds a limit, without which a restore could not get past it. The backup of
+     * a group that cannot decide is still worth having.
+     */
+    private void awaitDecided(long index) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (mayYetFail.test(index)
+                && System.nanoTime() - deadlineNanos < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(this, CHECK_NANOS);
+        }
+    }
+
+    private synchronized void remove(long id) {
+        transfers.remove(id);
+    }
+
+    /** Aborts all backups in progress. */
+    @Override
+    public synchronized void close() {
+        offers.shutdown();
+        transfers.values().forEach(BackupTransfer::end);
+    }
+}

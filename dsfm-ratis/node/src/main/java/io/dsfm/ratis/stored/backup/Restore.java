@@ -1,0 +1,274 @@
+package io.dsfm.ratis.stored.backup;
+
+import io.dsfm.ratis.application.jar.Builds;
+import io.dsfm.ratis.application.jar.StoredJar;
+import io.dsfm.ratis.application.jar.VariantJar;
+import io.dsfm.ratis.config.ConfigException;
+import io.dsfm.ratis.config.ConfigException.Problem;
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.config.NodeConfig;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.JoinState;
+import io.dsfm.ratis.core.JoinStatus;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.core.VersionException;
+import io.dsfm.ratis.core.Watermark;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.StoredVote;
+import io.dsfm.ratis.stored.backup.format.BackupHeader;
+import io.dsfm.ratis.stored.backup.format.BackupHeader.Origin;
+import io.dsfm.ratis.stored.backup.format.BackupReader;
+import io.dsfm.ratis.stored.backup.format.DamagedBackupException;
+import io.dsfm.ratis.stored.directory.CleanShutdownFile;
+import io.dsfm.ratis.stored.directory.JoinStateFile;
+import io.dsfm.ratis.stored.directory.RestoredDirectory;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.statemachine.Digest64;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Creates the data directory for one node of a new group from a backup. Restoring the same backup on every node gives
+ * all of them the same snapshot and group id.
+ *
+ * <p>Threading: one thread.
+ */
+public final class Restore {
+
+    /** A state on the heap may be this many times as large as its snapshot. */
+    private static final int HEAP_PER_SNAPSHOT = 8;
+
+    private final NodeConfig config;
+    private final String where;
+    private final StateMachineProvider provider;
+    private final List<StateMachineProvider> configured;
+    private final RestorePoint until;
+
+    /**
+     * Creates a restore.
+     *
+     * @param where the name of the configuration file, for messages
+     * @param provider the variant that replays the backup's log
+     * @param others other versions, needed if the group changed versions after the backup's snapshot
+     */
+    public Restore(
+            NodeConfig config,
+            String where,
+            StateMachineProvider provider,
+            List<StateMachineProvider> others,
+            RestorePoint until) {
+        this.config = config;
+        this.where = where;
+        this.provider = provider;
+        this.configured = Stream.concat(Stream.of(provider), others.stream()).toList();
+        this.until = until;
+    }
+
+    /**
+     * Describes the restored state.
+     *
+     * @param digest the state digest that {@code dsfm status} shows at this sequence
+     * @param identity the id of the new group
+     */
+    public record Restored(Origin origin, long index, long sequence, long timestampNanos, long digest, long identity) {}
+
+    /**
+     * Restores the backup in {@code stream}, which stays open. Messages call it {@code name}.
+     *
+     * @throws ConfigException if the configuration does not match the backup, or the directory is not empty
+     */
+    public Restored run(InputStream stream, Path name)
+            throws IOException, ConfigException, DamagedDataException, RestoreException {
+        try {
+            return restore(new BackupReader(stream), name);
+        } catch (DamagedBackupException e) {
+            throw damaged(name, e, 0);
+        }
+    }
+
+    private Restored restore(BackupReader backup, Path name)
+            throws IOException, ConfigException, DamagedDataException, RestoreException {
+        requireNewName(backup.header().origin());
+        Path temporary = Files.createTempDirectory("dsfm-jars");
+        try (RestoredDirectory directory = RestoredDirectory.begin(config);
+                BackupReplay replay = replay(backup, config.network().deploy() ? config.dataDirectory() : temporary)) {
+            Replica replica;
+            try {
+                replica = replay.run();
+            } catch (DamagedBackupException | IllegalArgumentException e) {
+                throw damaged(name, e, replay.sequence());
+            }
+            replay.requireConfirmed("--until");
+            if (!config.network().deploy()
+                    && configured.stream().noneMatch(build -> Builds.executes(build, replica.version()))) {
+                throw BackupReplay.missing(new VersionException(replica.version()));
+            }
+            long identity = identity(backup.header(), replica);
+            write(config, replica, identity);
+            LostHistory.onRestored(config, replica);
+            directory.finish(replica.version());
+            return describe(backup, replica, identity);
+        } finally {
+            FileTree.delete(temporary);
+        }
+    }
+
+    /** Replays a whole backup on its own jars, or else on the given builds, and writes nothing. */
+    public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed)
+            throws IOException, RestoreException {
+        return dryRun(stream, installed, OptionalLong.empty());
+    }
+
+    /** Like {@link #dryRun(InputStream, List)}. Reaching the digest of the group's own state confirms every result. */
+    public static Restored dryRun(InputStream stream, List<StateMachineProvider> installed, OptionalLong groupDigest)
+            throws IOException, RestoreException {
+        BackupReader backup = new BackupReader(stream);
+        Origin origin = backup.header().origin();
+        Path temporary = Files.createTempDirectory("dsfm-jars");
+        try {
+            backup.jars(temporary.resolve(StoredJar.FOLDER));
+            List<StateMachineProvider> builds = new ArrayList<>(onDiskIfLarge(backup.header(), temporary));
+            builds.addAll(StoredJar.providers(temporary, origin.application(), ""));
+            builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
+            installed.stream()
+                    .filter(build -> build.application().equals(origin.application()))
+                    .forEach(builds::add);
+            if (builds.stream().noneMatch(build -> Builds.executes(build, origin.specificationVersion()))) {
+                throw new RestoreException(
+                        RestoreException.Kind.NOT_THERE,
+                        "the replay needs version " + origin.specificationVersion() + " of " + origin.application()
+                                + " in DSFM_CLASSPATH");
+            }
+            try (BackupReplay replay = new BackupReplay(backup, builds, RestorePoint.END)) {
+                Restored replayed = describe(backup, replay.run(), 0);
+                if (!groupDigest.equals(OptionalLong.of(replayed.digest()))) {
+                    replay.requireConfirmed("");
+                }
+                return replayed;
+            }
+        } finally {
+            FileTree.delete(temporary);
+        }
+    }
+
+    /** Returns the disk variant of each stored jar that has one, if the state may not fit into the heap. */
+    private static List<StateMachineProvider> onDiskIfLarge(BackupHeader header, Path directory) throws IOException {
+        boolean isLarge = header.snapshotBytes() > Runtime.getRuntime().maxMemory() / HEAP_PER_SNAPSHOT;
+        return isLarge ? StoredJar.providers(directory, header.origin().application(), "disk") : List.of();
+    }
+
+    private static Restored describe(BackupReader backup, Replica replica, long identity) {
+        return new Restored(
+                backup.header().origin(),
+                replica.lastIndex(),
+                replica.sequence(),
+                replica.timestampNanos(),
+                replica.resultDigest(),
+                identity);
+    }
+
+    private static DamagedDataException damaged(Path name, Exception failure, long intactSequence) {
+        String part =
+                intactSequence == 0 ? "" : ", or restore the intact part of this one with --until " + intactSequence;
+        return new DamagedDataException(name, String.valueOf(failure.getMessage()), "use another backup" + part);
+    }
+
+    /** Unpacks the backup's jars into a directory, and prepares the replay. */
+    private BackupReplay replay(BackupReader backup, Path directory) throws IOException, ConfigException {
+        Path folder = directory.resolve(StoredJar.FOLDER);
+        for (String jar : backup.jars(folder)) {
+            DurableFile.force(folder.resolve(jar));
+            DurableFile.force(folder);
+        }
+        List<StateMachineProvider> builds = new ArrayList<>(configured);
+        for (StoredJar jar : StoredJar.in(directory)) {
+            // Without deployment, a jar runs only to bridge a version that the configuration lacks.
+            if (!config.network().deploy()
+                    && (jar.isDeployed() || builds.stream().anyMatch(build -> Builds.executes(build, jar.version())))) {
+                Files.delete(jar.file());
+            }
+        }
+        builds.addAll(StoredJar.providers(directory, config.application(), provider.variant()));
+        builds.sort(Comparator.comparing(build -> !VariantJar.isDeployed(build)));
+        requireCompatible(backup.header().origin(), builds);
+        return new BackupReplay(backup, builds, until);
+    }
+
+    private void requireCompatible(Origin origin, List<StateMachineProvider> builds) throws ConfigException {
+        if (!origin.application().equals(config.application())
+                || builds.stream().noneMatch(build -> Builds.executes(build, origin.specificationVersion()))) {
+            throw new ConfigException(new Problem(
+                    where,
+                    "application",
+                    "found '" + config.application() + "', version " + provider.specificationVersion(),
+                    "that of the backup: '" + origin.application() + "', version " + origin.specificationVersion()
+                            + "; a deployed version needs 'deploy: on'"));
+        }
+    }
+
+    private void requireNewName(Origin origin) throws ConfigException {
+        if (origin.group().equals(config.group())) {
+            throw new ConfigException(new Problem(
+                    where,
+                    "group",
+                    "found '" + config.group() + "', which is the name of the backed-up group",
+                    "a new name, so that clients and nodes of the old group are rejected"));
+        }
+    }
+
+    /**
+     * Derives the group id from the backup, the restore point, the restored state and the group name, so that all nodes
+     * compute the same id. Repeating an identical restore also yields the same id.
+     */
+    private long identity(BackupHeader header, Replica replica) {
+        long identity = Digest64.append(Digest64.append(Digest64.EMPTY, header.id()), replica.lastIndex());
+        identity = Digest64.append(identity, replica.sequence());
+        identity = Digest64.append(identity, replica.resultDigest());
+        for (char letter : config.group().toCharArray()) {
+            identity = Digest64.append(identity, letter);
+        }
+        return identity == JoinState.NO_IDENTITY || identity == JoinState.FIRST_FORMAT ? ~identity : identity;
+    }
+
+    /** Writes a state and a group id into the configured data directory, which must be a {@link RestoredDirectory}. */
+    public static void write(NodeConfig config, Replica replica, long identity) throws IOException {
+        Path directory = config.dataDirectory();
+        RaftDirectory group = RaftDirectory.of(directory, config.group());
+        Path snapshots = Files.createDirectories(group.snapshots());
+        Path segments = Files.createDirectories(group.segments());
+        if (replica.lastIndex() > 0) {
+            SnapshotFile.write(
+                    group.snapshot(new EntryId(replica.lastTerm(), replica.lastIndex()))
+                            .file(),
+                    new SnapshotFile.Identity(config.group(), config.application(), replica.version()),
+                    replica::writeSnapshot);
+        }
+        new StoredVote(firstTerm(replica), StoredVote.NO_VOTE).write(segments);
+        JoinStateFile.write(
+                directory, new JoinState(JoinStatus.FULL, JoinStateFile.newDirectoryId(), identity, Set.of()));
+        CleanShutdownFile.write(directory, new Watermark(replica.lastTerm(), replica.lastIndex(), replica.sequence()));
+        for (Path path : new Path[] {snapshots, segments, group.path(), group.storage()}) {
+            DurableFile.force(path);
+        }
+    }
+
+    /**
+     * Starts the new group's terms at the current time. If a restore is repeated under the same name while one node
+     * keeps its data from the first restore, different entries must not share a term and index.
+     */
+    private static long firstTerm(Replica replica) {
+        return Math.max(replica.lastTerm(), TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis()));
+    }
+}

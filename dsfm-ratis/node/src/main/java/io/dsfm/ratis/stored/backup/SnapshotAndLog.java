@@ -1,0 +1,208 @@
+package io.dsfm.ratis.stored.backup;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.raft.segment.DamagedSegmentException;
+import io.dsfm.ratis.raft.segment.OpenSegments;
+import io.dsfm.ratis.raft.segment.SegmentFile.EntryReader;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.stored.snapshot.SnapshotFile;
+import io.dsfm.ratis.support.disk.StepwiseTruncation;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A snapshot and the log that follows it. All files are held open, so a running node may rename or delete them.
+ *
+ * <p>Threading: one thread.
+ */
+final class SnapshotAndLog implements Closeable {
+
+    /** Retries for a file that the node deletes or renames between listing and opening. */
+    private static final int ATTEMPTS = 10;
+    /** Retries for an apparent gap: the node may take a snapshot and purge the log after the snapshots were listed. */
+    private static final int ATTEMPTS_DAMAGED = 3;
+
+    private final @Nullable SnapshotName snapshot;
+    private final @Nullable FileChannel snapshotFile;
+    private final int snapshotVersion;
+    private final OpenSegments log;
+
+    private SnapshotAndLog(@Nullable SnapshotName snapshot, OpenSegments log) throws IOException {
+        this.snapshot = snapshot;
+        this.log = log;
+        if (snapshot != null) {
+            SnapshotFile.verify(snapshot.file());
+        }
+        snapshotVersion = snapshot == null ? Versions.ANY : SnapshotFile.versionOf(snapshot.file());
+        snapshotFile = snapshot == null ? null : StepwiseTruncation.openForReading(snapshot.file());
+    }
+
+    /** Which part of the data to open. */
+    enum Extent {
+        /** The newest snapshot and the log after it. The node may be running. */
+        FROM_NEWEST,
+        /** The oldest available data. The node may be running. */
+        FROM_OLDEST,
+        /** The usable data of a stopped node: from the newest intact snapshot to the first gap in the log. */
+        SALVAGE
+    }
+
+    /**
+     * Opens an intact snapshot and the log after it, or the log alone if it was never purged.
+     *
+     * @throws DamagedDataException if neither exists
+     */
+    static SnapshotAndLog open(RaftDirectory group, Extent extent) throws IOException, DamagedDataException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return openOnce(group, extent);
+            } catch (NoSuchFileException e) {
+                if (attempt == ATTEMPTS) {
+                    throw e;
+                }
+            } catch (DamagedDataException e) {
+                if (attempt >= ATTEMPTS_DAMAGED) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static SnapshotAndLog openOnce(RaftDirectory group, Extent extent)
+            throws IOException, DamagedDataException {
+        // List the snapshots first, so that the log reaches back to at least one of them despite a purge.
+        List<SnapshotName> snapshots = group.allSnapshots();
+        if (extent == Extent.FROM_OLDEST) {
+            SnapshotAndLog all = open(group, null, extent);
+            if (all != null) {
+                return all;
+            }
+            Collections.reverse(snapshots);
+        }
+        List<String> damaged = new ArrayList<>();
+        for (SnapshotName stored : snapshots) {
+            try {
+                SnapshotAndLog opened = open(group, stored, extent);
+                if (opened != null) {
+                    return opened;
+                }
+            } catch (FileSystemException e) {
+                throw e; // failure to open the file does not mean that it is corrupt
+            } catch (IOException e) {
+                damaged.add(stored.file() + " (" + e.getMessage() + ")");
+            }
+        }
+        SnapshotAndLog all = open(group, null, extent);
+        if (all != null) {
+            return all;
+        }
+        throw new DamagedDataException(
+                group.path(),
+                "no intact snapshot from which the log continues" + (damaged.isEmpty() ? "" : ", damaged: " + damaged),
+                "use the data of another node");
+    }
+
+    /**
+     * Opens the log first and then verifies the snapshot, because verification is slow.
+     *
+     * @param snapshot null to open the log alone
+     * @return null if the log does not continue from the snapshot
+     * @throws IOException if the snapshot is corrupt
+     */
+    private static @Nullable SnapshotAndLog open(RaftDirectory group, @Nullable SnapshotName snapshot, Extent extent)
+            throws IOException {
+        OpenSegments log = OpenSegments.after(
+                group.segments(), snapshot == null ? -1 : snapshot.index(), extent == Extent.SALVAGE);
+        boolean isUsable =
+                (extent == Extent.SALVAGE || log.missing().isEmpty()) && (snapshot != null || !log.isEmpty());
+        SnapshotAndLog opened = null;
+        try {
+            opened = isUsable ? new SnapshotAndLog(snapshot, log) : null;
+            return opened;
+        } finally {
+            if (opened == null) {
+                log.close();
+            }
+        }
+    }
+
+    /** Returns the snapshot file's content, or null if there is no snapshot. */
+    @Nullable
+    InputStream snapshotFile() {
+        return snapshotFile == null ? null : Channels.newInputStream(snapshotFile);
+    }
+
+    long snapshotBytes() throws IOException {
+        return snapshotFile == null ? 0 : snapshotFile.size();
+    }
+
+    /** Returns the last entry in the snapshot, or {@link EntryId#NONE}. */
+    EntryId covered() {
+        return snapshot == null ? EntryId.NONE : new EntryId(snapshot.term(), snapshot.index());
+    }
+
+    /**
+     * Returns the application version at the start of the data, or {@link Versions#ANY} if nothing up to
+     * {@code throughIndex} records one.
+     *
+     * @throws DamagedSegmentException if an entry is corrupt before a version is found
+     */
+    int firstVersion(long throughIndex) throws IOException, DamagedDataException, DamagedSegmentException {
+        int[] version = {snapshotVersion};
+        if (snapshot == null && throughIndex > 0) {
+            log.read(0, entry -> {
+                if (entry.hasInputs()) {
+                    version[0] = entry.decode().versionBefore();
+                }
+                return version[0] == Versions.ANY && entry.index() < throughIndex;
+            });
+        }
+        return version[0];
+    }
+
+    /** Describes the gap that ends the log, or returns an empty string. */
+    String missing() {
+        return log.missing();
+    }
+
+    /**
+     * Passes the entries after the snapshot to {@code reader} in order, until it returns false.
+     *
+     * @throws DamagedSegmentException if an entry is corrupt
+     */
+    void read(EntryReader reader) throws IOException, DamagedDataException, DamagedSegmentException {
+        if (snapshot == null) {
+            log.read(0, reader);
+            return;
+        }
+        EntryId covered = covered();
+        log.read(covered.index(), entry -> {
+            if (entry.index() > covered.index()) {
+                return reader.onEntry(entry);
+            }
+            // A different term means uncommitted entries of a deposed leader, which the next start discards.
+            return entry.term() == covered.term();
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (log) {
+            if (snapshotFile != null) {
+                snapshotFile.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.dsfm.ratis.stored.backup.format;
+
+/**
+ * The metadata at the start of a backup.
+ *
+ * @param id a random id of this backup. In an archive, the digest of the entry that its content starts from, or 0
+ * @param takenMillis wall-clock time on the source machine, in milliseconds since the epoch
+ * @param snapshotBytes the size of the snapshot file, or {@link #NO_SNAPSHOT} if the backup has the whole log
+ */
+public record BackupHeader(long id, long takenMillis, Origin origin, long snapshotBytes) {
+
+    public static final long NO_SNAPSHOT = -1;
+
+    /**
+     * The source of a backup.
+     *
+     * @param identity the group id, or 0 if unknown
+     * @param specificationVersion the application's specification version at the start of the backup
+     */
+    public record Origin(String group, long identity, String node, String application, int specificationVersion) {
+
+        public Origin with(int version) {
+            return new Origin(group, identity, node, application, version);
+        }
+    }
+
+    public boolean hasSnapshot() {
+        return snapshotBytes != NO_SNAPSHOT;
+    }
+}

@@ -1,0 +1,140 @@
+package io.dsfm.ratis.stored.directory;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.DurableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Identifies the owner of a data directory. Written when the directory is first used.
+ *
+ * @param formatVersion the version of the directory layout
+ * @param group the group name
+ * @param node the node id
+ * @param application the application name
+ * @param specificationVersion the version of the application's specification
+ * @param members the sorted, comma-separated ids of the voters, which define the quorum and so must match the data;
+ *     empty in directories written before this field existed
+ */
+public record DataIdentity(
+        int formatVersion, String group, String node, String application, int specificationVersion, String members) {
+
+    /** The format of a new directory. */
+    public static final int CURRENT_FORMAT = 1;
+
+    /**
+     * The format after a membership change. Older builds must reject it, because they would compute the quorum from the
+     * configured members.
+     */
+    public static final int CHANGED_MEMBERS_FORMAT = 2;
+
+    public static final String FILE = "dsfm.properties";
+
+    static final String TEMP_FILE = FILE + DurableFile.TEMP_SUFFIX;
+
+    private static final int MAX_FILE_BYTES = 64 << 10;
+
+    /**
+     * Reads a directory's identity file.
+     *
+     * @throws DamagedDataException if the file is malformed
+     */
+    public static DataIdentity read(Path directory) throws IOException, DamagedDataException {
+        Path file = directory.resolve(FILE);
+        if (Files.size(file) > MAX_FILE_BYTES) {
+            throw damaged(file, "more than " + MAX_FILE_BYTES + " bytes");
+        }
+        Map<String, String> values = new LinkedHashMap<>();
+        for (String line : new String(Files.readAllBytes(file), UTF_8).lines().toList()) {
+            int equals = line.indexOf('=');
+            if (equals > 0 && !line.startsWith("#")) {
+                values.put(
+                        line.substring(0, equals).strip(),
+                        line.substring(equals + 1).strip());
+            }
+        }
+        return new DataIdentity(
+                number(file, values, "format-version"),
+                value(file, values, "group"),
+                value(file, values, "node"),
+                value(file, values, "application"),
+                number(file, values, "specification-version"),
+                values.getOrDefault("members", ""));
+    }
+
+    /** Whether this build supports the directory's format. */
+    public boolean isReadable() {
+        return formatVersion == CURRENT_FORMAT || formatVersion == CHANGED_MEMBERS_FORMAT;
+    }
+
+    /**
+     * Records a membership change. From now on, builds that do not support membership changes reject the directory.
+     *
+     * @param voters the current voters
+     */
+    public static synchronized void onMembersChanged(Path directory, List<String> voters)
+            throws IOException, DamagedDataException {
+        DataIdentity stored = read(directory);
+        stored.update(directory, CHANGED_MEMBERS_FORMAT, stored.specificationVersion, members(voters));
+    }
+
+    static String members(List<String> nodes) {
+        return nodes.stream().sorted().collect(Collectors.joining(","));
+    }
+
+    /**
+     * Records that the newest snapshot was written by another application version. The data now requires that version.
+     */
+    public static synchronized void onVersionChanged(Path directory, int version)
+            throws IOException, DamagedDataException {
+        DataIdentity stored = read(directory);
+        stored.update(directory, stored.formatVersion, version, stored.members);
+    }
+
+    private void update(Path directory, int format, int version, String voters) throws IOException {
+        DataIdentity now = new DataIdentity(format, group, node, application, version, voters);
+        if (!now.equals(this)) {
+            now.write(directory);
+        }
+    }
+
+    /** Writes the identity atomically and durably. */
+    void write(Path directory) throws IOException {
+        String text = "# Whose data this directory holds. Written once, and checked at every start.\n"
+                + "format-version=" + formatVersion + "\n"
+                + "group=" + group + "\n"
+                + "node=" + node + "\n"
+                + "application=" + application + "\n"
+                + "specification-version=" + specificationVersion + "\n"
+                + "members=" + members + "\n";
+        DurableFile.write(directory, FILE, text.getBytes(UTF_8));
+    }
+
+    private static String value(Path file, Map<String, String> values, String key) throws DamagedDataException {
+        String value = values.get(key);
+        if (value == null || value.isEmpty()) {
+            throw damaged(file, "no value for " + key);
+        }
+        return value;
+    }
+
+    private static int number(Path file, Map<String, String> values, String key) throws DamagedDataException {
+        String value = value(file, values, key);
+        try {
+            return Integer.parseInt(value);
+        } catch (NumberFormatException e) {
+            throw damaged(file, key + "=" + value);
+        }
+    }
+
+    private static DamagedDataException damaged(Path file, String found) {
+        return new DamagedDataException(file, found, "copy the file from another node and change its 'node' line");
+    }
+}

@@ -1,0 +1,5 @@
+/** Finds out what a corrected build would have done differently on a stored history, for {@code dsfm impact}. */
+@NullMarked
+package io.dsfm.ratis.stored.impact;
+
+import org.jspecify.annotations.NullMarked;

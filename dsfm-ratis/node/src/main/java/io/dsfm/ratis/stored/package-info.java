@@ -1,0 +1,8 @@
+/**
+ * Stored data: the files of a data directory, backups and archives, and everything that reads them without a running
+ * node. Operators depend on this tree after a disaster, so it knows nothing of {@code node}.
+ */
+@NullMarked
+package io.dsfm.ratis.stored;
+
+import org.jspecify.annotations.NullMarked;

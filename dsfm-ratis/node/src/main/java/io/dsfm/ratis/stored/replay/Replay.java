@@ -1,0 +1,217 @@
+package io.dsfm.ratis.stored.replay;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.core.CheckpointMismatch;
+import io.dsfm.ratis.core.ExecutionException;
+import io.dsfm.ratis.core.FallbackTally;
+import io.dsfm.ratis.core.Input;
+import io.dsfm.ratis.core.InputBatch;
+import io.dsfm.ratis.core.Outcome;
+import io.dsfm.ratis.core.Replica;
+import io.dsfm.ratis.stored.backup.LimitFailures;
+import io.dsfm.ratis.stored.history.StoredData;
+import io.dsfm.ratis.stored.replay.ReplayException.Kind;
+import io.dsfm.ratis.stored.replay.VariantRun.Step;
+import io.dsfm.statemachine.StateMachineProvider;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replays a stored log through one or two variants. Two variants are compared after every input, first by output and
+ * then by state digest. Outputs are also compared with the leader's checkpoints of released results.
+ *
+ * <p>Entries are executed whole, but results after the end of the range are neither reported nor compared.
+ *
+ * <p>Threading: one thread; single use.
+ *
+ * <p>Failure: a difference is a finding, reported in {@link ReplayEnd}. With one variant, an exception from it ends the
+ * replay with {@link ReplayException}. With two, an exception counts as a difference. It also ends with that exception if
+ * {@linkplain LimitFailures a limit has failed a call} that the group may have acknowledged.
+ */
+public final class Replay {
+
+    private final StoredData data;
+    private final List<VariantRun> runs;
+    private final VariantRun first;
+    private final ReplayRange range;
+    private final ReplayListener listener;
+
+    private final FallbackTally fallbacks = new FallbackTally();
+    private final LimitFailures limits = new LimitFailures();
+    private Consumer<Outcome> results;
+    private long checkpoints;
+    /** The last sequence at which the outputs matched a checkpoint. */
+    private long agreedSequence;
+
+    private @Nullable Difference difference;
+
+    /** The state after the last input in range, or the starting state. Its digest is 0 unless it was computed. */
+    private DigestPoint last;
+    /** The last sequence in the newest snapshot. Nodes publish only snapshots of committed state. */
+    private long snapshotSequence;
+    /** The sequence of the last reported digest; -1 for none. */
+    private long reportedSequence = -1;
+
+    /** The caller closes the data. The variants have the data's version, and {@code others} the rest in the log. */
+    public Replay(
+            StoredData data,
+            List<StateMachineProvider> variants,
+            List<StateMachineProvider> others,
+            ReplayRange range,
+            int outputBytesMax,
+            ReplayListener listener) {
+        if (variants.isEmpty() || variants.size() > 2) {
+            throw new IllegalArgumentException("a replay takes one or two variants: variants=" + variants.size());
+        }
+        this.data = data;
+        this.runs = variants.stream()
+                .map(variant -> new VariantRun(variant, others, outputBytesMax))
+                .toList();
+        this.first = runs.get(0);
+        this.range = range;
+        this.listener = listener;
+    }
+
+    public ReplayEnd run() throws IOException, DamagedDataException {
+        return run(outcome -> {});
+    }
+
+    /** Passes on each result in range, in order, up to the first difference. */
+    public ReplayEnd run(Consumer<Outcome> onResult) throws IOException, DamagedDataException {
+        results = onResult;
+        try {
+            return replay();
+        } finally {
+            runs.forEach(VariantRun::close);
+        }
+    }
+
+    private ReplayEnd replay() throws IOException, DamagedDataException {
+        ReplayStart start = ReplayStart.find(data, runs, range, listener::onNote);
+        last = new DigestPoint(start.sequence(), start.index(), first.replica.timestampNanos(), start.digest());
+        agreedSequence = start.sequence();
+        listener.onStart(start);
+        try {
+            if (start.sequence() < range.to()) {
+                data.log().read(start.index() + 1, start.survey().lastIndex(), this::onBatch);
+            }
+        } finally {
+            fallbacks.note(first.variant()).ifPresent(listener::onNote);
+        }
+        if (difference == null) {
+            ReplayException.requireConfirmed(limits, "--to");
+        } else {
+            explain(difference);
+        }
+        // A range that starts at 1 is valid even if the log is empty.
+        if (difference == null && range.from() > Math.max(1, last.sequence())) {
+            throw new ReplayException(
+                    Kind.NOT_FOUND,
+                    "the range starts after the end of this node's log: from=" + range.from() + ", lastSequence="
+                            + last.sequence() + "; accepted: --from with a sequence up to lastSequence, or 'first'");
+        }
+        if (reportedSequence != last.sequence() && !(difference instanceof Difference.BetweenVariants)) {
+            Replica replica = first.replica;
+            last = new DigestPoint(replica.sequence(), last.index(), last.timestampNanos(), replica.resultDigest());
+            listener.onDigest(last);
+        }
+        long settled = Math.min(Math.max(start.settledSequence(), snapshotSequence), last.sequence());
+        long executed = last.sequence() - start.sequence();
+        return new ReplayEnd(start, executed, last, settled, checkpoints, Optional.ofNullable(difference));
+    }
+
+    /** Names the limits that may have caused a difference. */
+    private void explain(Difference found) {
+        limits.suspect(found.sequence()).ifPresent(listener::onNote);
+        for (VariantRun run : runs) {
+            if (run.failure != null && !LimitFailures.advice(run.failure).isEmpty()) {
+                listener.onNote("variant " + run.variant() + " has no result" + LimitFailures.advice(run.failure));
+            }
+        }
+    }
+
+    /** Executes an entry; returns false to stop. */
+    private boolean onBatch(InputBatch batch) {
+        runs.forEach(run -> run.execute(batch, sequence -> runs.size() > 1 || range.isReported(sequence)));
+        difference = runs.size() > 1 ? first.compare(runs.get(1), range.to()) : null;
+        reportSteps();
+        for (VariantRun run : runs) {
+            for (Step step : run.steps) {
+                if (step.cause() != null && step.sequence() <= range.to()) {
+                    limits.onFallback(step.sequence(), step.cause());
+                }
+            }
+        }
+        if (difference == null) {
+            checkReleased(batch);
+        }
+        if (first.mismatch == null && first.failure == null) {
+            fallbacks.onChecked(batch);
+        }
+        if (runs.stream().allMatch(run -> run.mismatch == null)) {
+            limits.onChecked(batch, runs.stream().allMatch(run -> run.failure == null));
+        }
+        boolean isDone = last.sequence() >= range.to();
+        ExecutionException thrown = first.failure;
+        if (thrown != null && difference == null && !isDone) {
+            throw ReplayException.threw(first.variant(), thrown);
+        }
+        listener.onProgress(batch.index(), last.sequence());
+        return difference == null && !isDone;
+    }
+
+    private void reportSteps() {
+        for (Step step : first.steps) {
+            if (!step.outcome().isNewResult()) {
+                continue;
+            }
+            var answer = Objects.requireNonNull(step.outcome().response());
+            boolean isPastEnd =
+                    answer.sequence() > range.to() || difference != null && answer.sequence() >= difference.sequence();
+            if (isPastEnd) {
+                return;
+            }
+            last = new DigestPoint(answer.sequence(), answer.index(), answer.timestampNanos(), step.digest());
+            if (step.cause() != null) {
+                fallbacks.add(step.outcome(), step.cause());
+            }
+            if (answer.index() <= data.newestSnapshotIndex()) {
+                snapshotSequence = answer.sequence();
+            }
+            if (answer.sequence() >= range.from()) {
+                results.accept(step.outcome());
+            }
+            if (range.isReported(answer.sequence())) {
+                listener.onDigest(last);
+                reportedSequence = last.sequence();
+            }
+        }
+    }
+
+    private void checkReleased(InputBatch batch) {
+        for (VariantRun run : runs) {
+            CheckpointMismatch mismatch = run.mismatch;
+            if (mismatch != null && mismatch.sequence() <= range.to()) {
+                difference = new Difference.FromReleased(
+                        run.variant(),
+                        agreedSequence,
+                        mismatch.sequence(),
+                        mismatch.chainDigest(),
+                        mismatch.leaderChainDigest());
+                return;
+            }
+        }
+        for (Input input : batch.inputs()) {
+            if (input instanceof Input.Checkpoint checkpoint
+                    && checkpoint.sequence() > agreedSequence
+                    && checkpoint.sequence() <= first.replica.sequence()) {
+                checkpoints++;
+                agreedSequence = checkpoint.sequence();
+            }
+        }
+    }
+}

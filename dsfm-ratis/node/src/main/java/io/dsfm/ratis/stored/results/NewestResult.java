@@ -1,0 +1,27 @@
+package io.dsfm.ratis.stored.results;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The newest result on a node's disk, read before the node starts. It is known to be committed, since only committed
+ * results are stored.
+ *
+ * @param index the index of the log entry that contains its input
+ */
+public record NewestResult(long sequence, long index) {
+
+    /** Returns the newest intact result in a directory, if any, without modifying the files. */
+    public static Optional<NewestResult> in(Path directory) throws IOException {
+        List<Path> files = DiskLog.files(directory);
+        for (int i = files.size() - 1; i >= 0; i--) {
+            Optional<NewestResult> newest = ResultsEnd.of(files.get(i)).newest();
+            if (newest.isPresent()) {
+                return newest;
+            }
+        }
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,53 @@
+package io.dsfm.ratis.stored.results;
+
+import io.dsfm.ratis.stored.results.ResultsEnd.Rest;
+import io.dsfm.ratis.stream.ResultCodec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The result of scanning all results that a node has stored.
+ *
+ * @param oldestSequence the first record; greater than {@code newestSequence} if there is none
+ * @param newestSequence the last valid record
+ * @param damaged files that end before the next one starts, and the newest file if a crash cannot explain how it ends
+ */
+public record StoredResults(long oldestSequence, long newestSequence, List<Path> damaged) {
+
+    /** Returns the log time of the first result in a directory, or {@link Long#MAX_VALUE} if there is none. */
+    public static long oldestNanos(Path directory) throws IOException {
+        List<Path> files = DiskLog.files(directory);
+        try (InputStream in = files.isEmpty() ? InputStream.nullInputStream() : Files.newInputStream(files.get(0))) {
+            byte[] header = in.readNBytes(ResultCodec.HEADER_BYTES);
+            return header.length < ResultCodec.HEADER_BYTES ? Long.MAX_VALUE : ResultCodec.timestampNanos(header);
+        }
+    }
+
+    /**
+     * Reads all result files in a directory without modifying them.
+     *
+     * @param wasShutdownClean whether the node shut down cleanly; otherwise the newest file may end in a torn write
+     */
+    public static StoredResults in(Path directory, boolean wasShutdownClean) throws IOException {
+        List<Path> files = DiskLog.files(directory);
+        List<Path> damaged = new ArrayList<>();
+        long newest = 0;
+        for (int i = 0; i < files.size(); i++) {
+            ResultsEnd end = ResultsEnd.of(files.get(i));
+            long reached = end.newest().map(NewestResult::sequence).orElse(Segment.firstSequence(files.get(i)) - 1);
+            boolean isNewest = i == files.size() - 1;
+            boolean isDamaged = isNewest
+                    ? end.rest() == Rest.RECORDS || end.rest() == Rest.TORN && wasShutdownClean
+                    : reached != Segment.firstSequence(files.get(i + 1)) - 1;
+            if (isDamaged) {
+                damaged.add(files.get(i));
+            }
+            newest = reached;
+        }
+        return new StoredResults(files.isEmpty() ? 1 : Segment.firstSequence(files.get(0)), newest, damaged);
+    }
+}

@@ -1,0 +1,212 @@
+package io.dsfm.ratis.stored.snapshot;
+
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.SnapshotHeader;
+import io.dsfm.ratis.stored.directory.DataIdentity;
+import io.dsfm.ratis.support.disk.StepwiseTruncation;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
+
+/**
+ * The snapshot file format, big endian: a header (8-byte magic, group, application, specification version), the
+ * content, and a trailer with the length (8 bytes) and CRC-32C (8 bytes) of everything before it.
+ *
+ * <p>Failure: a file that is truncated, corrupt, or from another group or application is rejected with an
+ * {@link IOException} before any content is used.
+ */
+public final class SnapshotFile {
+
+    private static final long MAGIC = 0x4453464d_534e4150L;
+    private static final int TRAILER_BYTES = 16;
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    /** Whose state a snapshot holds. Reading checks the group and application, and passes the version to the reader. */
+    public record Identity(String group, String application, int specificationVersion) {
+
+        public static Identity of(DataIdentity data) {
+            return new Identity(data.group(), data.application(), data.specificationVersion());
+        }
+
+        public Identity with(int version) {
+            return new Identity(group, application, version);
+        }
+    }
+
+    @FunctionalInterface
+    public interface Writer {
+        /** Writes the whole content, without closing the stream. */
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    @FunctionalInterface
+    public interface Reader {
+        /**
+         * Reads the content, at the end of which the stream ends.
+         *
+         * @param specificationVersion the application version that wrote it
+         */
+        void readFrom(int specificationVersion, InputStream in) throws IOException;
+    }
+
+    private SnapshotFile() {}
+
+    /** Writes a new file and fsyncs it. */
+    public static void write(Path file, Identity identity, Writer content) throws IOException {
+        writeUnforced(file, identity, content, new WriteControl(false));
+        DurableFile.force(file);
+    }
+
+    /** Writes a new file, which is not durable until it is fsynced. */
+    static void writeUnforced(Path file, Identity identity, Writer content, WriteControl control) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            CRC32C crc = new CRC32C();
+            OutputStream buffered = new BufferedOutputStream(control.to(channel), BUFFER_BYTES);
+            DataOutputStream out = new DataOutputStream(new CheckedOutputStream(buffered, crc));
+            out.writeLong(MAGIC);
+            out.writeUTF(identity.group());
+            out.writeUTF(identity.application());
+            out.writeInt(identity.specificationVersion());
+            OutputStream body = new BufferedOutputStream(out, BUFFER_BYTES);
+            content.writeTo(body);
+            body.flush();
+            out.flush();
+            DataOutputStream trailer = new DataOutputStream(buffered);
+            trailer.writeLong(channel.position());
+            trailer.writeLong(crc.getValue());
+            trailer.flush();
+        }
+    }
+
+    /** Checks the whole file against its trailer. */
+    public static void verify(Path file) throws IOException {
+        long contentBytes = Files.size(file) - TRAILER_BYTES;
+        if (contentBytes < 0) {
+            throw new IOException("truncated: bytes=" + (contentBytes + TRAILER_BYTES));
+        }
+        CRC32C crc = new CRC32C();
+        try (InputStream stream = open(file)) {
+            InputStream content = new CheckedInputStream(new Bounded(stream, contentBytes), crc);
+            if (content.transferTo(OutputStream.nullOutputStream()) < contentBytes) {
+                throw new IOException("truncated while being read");
+            }
+            DataInputStream trailer = new DataInputStream(stream);
+            long writtenBytes = trailer.readLong();
+            long writtenCrc = trailer.readLong();
+            if (writtenBytes != contentBytes || writtenCrc != crc.getValue()) {
+                throw new IOException("checksum mismatch: bytes=" + contentBytes + ", bytesWritten="
+                        + writtenBytes + ", crc=" + Long.toHexString(crc.getValue()) + ", crcWritten="
+                        + Long.toHexString(writtenCrc));
+            }
+        }
+    }
+
+    /** Whether the header names this group and application, and the trailer has the file's length. Reads only these. */
+    static boolean looksIntact(Path file, Identity identity) {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            long bytes = channel.size();
+            InputStream in = Channels.newInputStream(channel);
+            readVerified(in, bytes, identity, (version, content) -> {});
+            channel.position(bytes - TRAILER_BYTES);
+            return new DataInputStream(in).readLong() == bytes - TRAILER_BYTES;
+        } catch (IOException e) {
+            return false; // verification reports the problem
+        }
+    }
+
+    public static int versionOf(Path file) throws IOException {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
+            in.readLong();
+            in.readUTF();
+            in.readUTF();
+            return in.readInt();
+        }
+    }
+
+    /** Returns a snapshot's log time without verifying the file, or 0 if its header is damaged. */
+    public static long timestampOf(Path file, Identity identity) throws IOException {
+        long[] nanos = {0};
+        Reader header = (version, in) -> nanos[0] = SnapshotHeader.readFrom(in).timestampNanos();
+        InputStream stream = new BufferedInputStream(Files.newInputStream(file));
+        try (stream) {
+            readVerified(stream, Long.MAX_VALUE, identity, header);
+        } catch (IOException e) {
+            return 0;
+        }
+        return nanos[0];
+    }
+
+    /** Verifies the file, then reads its content. */
+    public static void read(Path file, Identity identity, Reader content) throws IOException {
+        verify(file);
+        try (InputStream stream = open(file)) {
+            readVerified(stream, Files.size(file), identity, content);
+        }
+    }
+
+    private static InputStream open(Path file) throws IOException {
+        return new BufferedInputStream(Channels.newInputStream(StepwiseTruncation.openForReading(file)), BUFFER_BYTES);
+    }
+
+    /**
+     * Reads the content of a snapshot that has already been verified.
+     *
+     * @param file the file's bytes from the start; the trailer is left unread
+     */
+    public static void readVerified(InputStream file, long fileBytes, Identity identity, Reader content)
+            throws IOException {
+        DataInputStream in = new DataInputStream(new Bounded(file, fileBytes - TRAILER_BYTES));
+        long magic = in.readLong();
+        if (magic != MAGIC) {
+            throw new IOException("not a snapshot: magic=" + Long.toHexString(magic));
+        }
+        Identity found = new Identity(in.readUTF(), in.readUTF(), in.readInt());
+        if (!found.with(identity.specificationVersion()).equals(identity)) {
+            throw new IOException(
+                    "snapshot belongs to another group or application: found=" + found + ", expected=" + identity);
+        }
+        content.readFrom(found.specificationVersion(), in);
+    }
+
+    private static final class Bounded extends FilterInputStream {
+        private long left;
+
+        Bounded(InputStream in, long bytes) {
+            super(in);
+            left = bytes;
+        }
+
+        @Override
+        public int read() throws IOException {
+            return left-- > 0 ? super.read() : -1;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            if (left <= 0 && length > 0) {
+                return -1;
+            }
+            int count = super.read(bytes, offset, (int) Math.min(length, left));
+            left -= Math.max(count, 0);
+            return count;
+        }
+
+        @Override
+        public boolean markSupported() {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.dsfm.ratis.stored.snapshot;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks failures to take, send or receive snapshots, for status and metrics.
+ *
+ * <p>Threading: any thread.
+ */
+public final class SnapshotProblems {
+
+    private final Map<String, String> reasons = new TreeMap<>();
+    private long failures;
+
+    /** {@code which} names the operation, and is the same for a retry. */
+    public synchronized void onFailed(String which, @Nullable String reason) {
+        failures++;
+        reasons.put(which, String.valueOf(reason));
+    }
+
+    /** Clears an operation's failure after it succeeded. */
+    public synchronized void onSucceeded(String which) {
+        reasons.remove(which);
+    }
+
+    public synchronized long failures() {
+        return failures;
+    }
+
+    /** Describes the current failures, or returns an empty string. */
+    public synchronized String describe() {
+        return reasons.entrySet().stream()
+                .map(problem -> problem.getKey() + ": " + problem.getValue())
+                .collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,296 @@
+package io.dsfm.ratis.stored.snapshot;
+
+import io.dsfm.ratis.config.DamagedDataException;
+import io.dsfm.ratis.config.DurableFile;
+import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.core.Versions;
+import io.dsfm.ratis.raft.segment.SegmentName;
+import io.dsfm.ratis.raft.storage.IncomingSnapshots;
+import io.dsfm.ratis.raft.storage.InterruptedInstallation;
+import io.dsfm.ratis.raft.storage.RaftDirectory;
+import io.dsfm.ratis.raft.storage.SnapshotHandle;
+import io.dsfm.ratis.raft.storage.SnapshotName;
+import io.dsfm.ratis.support.disk.DeferredDeletion;
+import io.dsfm.ratis.support.disk.FileTree;
+import io.dsfm.ratis.support.disk.KeyFile;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's snapshots on disk. A snapshot is written to a temporary file, fsynced, checksummed and only then renamed, so
+ * a file with a snapshot's name was once complete. Each is verified before use.
+ *
+ * <p>Threading: one thread at a time calls {@link #writeTemporary}, {@link #seal} and {@link #publish}; any thread
+ * may call {@link #latest}.
+ *
+ * <p>Invariants: {@code latest} was verified or written by this process, except from {@link #assumeNewest} or
+ * {@link #assumeInstalled} until {@link #findNewest}. No newer snapshot is used.
+ */
+public final class SnapshotStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
+    private static final String DAMAGED_SUFFIX = ".damaged";
+    private static final String TEMPORARY_SUFFIX = ".aside";
+
+    private final SnapshotFile.Identity identity;
+    private final RaftDirectory directory;
+    private volatile @Nullable SnapshotHandle latest;
+
+    public record Temporary(Path file, SnapshotName stored) {}
+
+    public SnapshotStore(RaftDirectory directory, SnapshotFile.Identity identity) {
+        this.directory = directory;
+        this.identity = identity;
+    }
+
+    /** Creates the directories, and cleans up after a crash. */
+    public void open() throws IOException {
+        Files.createDirectories(directory.snapshots());
+        Files.createDirectories(directory.temporary());
+        InterruptedInstallation.undo(directory.snapshots());
+        new IncomingSnapshots(directory).deleteAll();
+    }
+
+    /** Fsyncs what has arrived of incoming snapshots. */
+    public void forceTransfers() throws IOException {
+        new IncomingSnapshots(directory).force();
+    }
+
+    /** Deletes the leftovers of all incoming transfers except one. */
+    void removeTransfers(String exceptId) {
+        try {
+            new IncomingSnapshots(directory).deleteExcept(exceptId);
+        } catch (IOException e) {
+            LOG.warn("cannot delete a partial snapshot: directory={}, {}", directory.temporary(), e.toString());
+        }
+    }
+
+    /**
+     * Makes the newest snapshot the latest without reading its content. {@link #findNewest} must follow before the
+     * content is used.
+     *
+     * @return null if there is no snapshot, or its header or length is wrong
+     */
+    @Nullable
+    public SnapshotName assumeNewest() throws IOException {
+        SnapshotName newest = list().stream().findFirst().orElse(null);
+        if (newest == null || !SnapshotFile.looksIntact(newest.file(), identity)) {
+            return null;
+        }
+        latest = SnapshotHandle.unread(newest);
+        return newest;
+    }
+
+    /**
+     * Finds the newest intact snapshot, and renames damaged ones.
+     *
+     * @return null if there never was a snapshot, or if the log is complete from its start
+     * @throws IOException if every snapshot is damaged and the log was purged; the message gives the remedy
+     */
+    @Nullable
+    public SnapshotName findNewest() throws IOException {
+        List<Path> damaged = new ArrayList<>();
+        for (SnapshotName stored : list()) {
+            try {
+                SnapshotFile.verify(stored.file());
+                SnapshotHandle handle = SnapshotHandle.of(stored, stored.file());
+                synchronized (this) {
+                    latest = handle;
+                }
+                return stored;
+            } catch (FileSystemException | ClosedByInterruptException e) {
+                throw e; // a file that cannot be opened, or whose reader is interrupted, is not necessarily damaged
+            } catch (IOException e) {
+                Path renamed = stored.file().resolveSibling(stored.file().getFileName() + DAMAGED_SUFFIX);
+                Files.move(stored.file(), renamed, StandardCopyOption.REPLACE_EXISTING);
+                LOG.warn(
+                        "a snapshot is damaged and will be ignored: file={}, renamedTo={}, {}",
+                        stored.file(),
+                        renamed,
+                        e.getMessage());
+                damaged.add(renamed);
+            }
+        }
+        if (!damaged.isEmpty()
+                && SegmentName.in(directory.segments()).stream().noneMatch(segment -> segment.firstIndex() == 0)) {
+            throw new IOException("every snapshot is damaged, and the log before them was purged: files=" + damaged
+                    + ". Restore an intact copy under the same name without " + DAMAGED_SUFFIX
+                    + "; " + DamagedDataException.FROM_THE_OTHERS);
+        }
+        latest = null;
+        return null;
+    }
+
+    /**
+     * Writes a snapshot to a temporary file, which is not durable until {@link #seal}.
+     *
+     * @param version the application version of the state, or {@link Versions#ANY}
+     */
+    public Temporary writeTemporary(EntryId entry, int version, SnapshotFile.Writer content, WriteControl control)
+            throws IOException {
+        SnapshotFile.Identity header = version == Versions.ANY ? identity : identity.with(version);
+        return createTemporary(entry, control, file -> SnapshotFile.writeUnforced(file, header, content, control));
+    }
+
+    /** Like {@link #writeTemporary}, with another node's file. The copy is not verified. */
+    public Temporary copyTemporary(SnapshotSource source, WriteControl control) throws IOException {
+        return createTemporary(source.entry(), control, file -> {
+            try (FileChannel copy = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+                source.copyTo(control.to(copy));
+            }
+        });
+    }
+
+    private interface Creation {
+        void create(Path file) throws IOException;
+    }
+
+    private Temporary createTemporary(EntryId entry, WriteControl control, Creation creation) throws IOException {
+        SnapshotName stored = directory.snapshot(entry);
+        Path file = directory.temporary().resolve(stored.file().getFileName() + TEMPORARY_SUFFIX);
+        Files.deleteIfExists(file);
+        try {
+            creation.create(file);
+            return new Temporary(file, stored);
+        } catch (Throwable e) { // on a full disk, a partial file would take space from the log
+            // After a cancellation, an election may be waiting for this thread's instance.
+            try (DeferredDeletion held =
+                    control.isCancelled() ? DeferredDeletion.ofSnapshot(file) : DeferredDeletion.of(List.of())) {
+                Files.deleteIfExists(file);
+            }
+            throw e;
+        }
+    }
+
+    /** Fsyncs and checksums a temporary snapshot, which can take seconds. */
+    public SnapshotHandle seal(Temporary written) throws IOException {
+        DurableFile.force(written.file());
+        return SnapshotHandle.of(written.stored(), written.file());
+    }
+
+    /** Renames a sealed snapshot into place. */
+    public SnapshotName publish(Temporary written, SnapshotHandle handle) throws IOException {
+        SnapshotName stored = written.stored();
+        handle.saveChecksum();
+        Files.move(written.file(), stored.file(), StandardCopyOption.ATOMIC_MOVE);
+        DurableFile.force(directory.snapshots());
+        synchronized (this) {
+            if (latestIndex() <= stored.index()) {
+                latest = handle.renamed();
+            }
+        }
+        return stored;
+    }
+
+    public void discard(Temporary written) {
+        try {
+            Files.deleteIfExists(written.file());
+        } catch (IOException e) {
+            LOG.warn("cannot delete file: file={}, {}", written.file(), e.toString());
+        }
+    }
+
+    /** Returns the newest snapshot at or below {@code index} after verifying it, or null if there is none. */
+    @Nullable
+    public SnapshotName newestThrough(long index) throws IOException {
+        for (SnapshotName stored : list()) {
+            if (stored.index() <= index) {
+                SnapshotFile.verify(stored.file());
+                return stored;
+            }
+        }
+        return null;
+    }
+
+    public void deleteBefore(long index) throws IOException {
+        for (SnapshotName old :
+                list().stream().filter(each -> each.index() < index).toList()) {
+            // Deferred, so that the disk does not free the snapshot and the purged log at the same moment.
+            try (DeferredDeletion held = DeferredDeletion.ofSnapshot(old.file())) {
+                Files.deleteIfExists(old.file());
+            }
+            Files.deleteIfExists(old.checksumFile());
+        }
+    }
+
+    /**
+     * Makes a snapshot that has replaced the log the latest, ahead of {@link #onInstalled}. Ratis takes the end of an
+     * empty log from the latest snapshot, and would otherwise vote as if the node had lost its entries.
+     */
+    synchronized void assumeInstalled(EntryId entry) {
+        if (latestIndex() < entry.index()) {
+            latest = SnapshotHandle.unread(directory.snapshot(entry));
+        }
+    }
+
+    /** Verifies and fsyncs a snapshot that Ratis has installed, and makes it the latest. */
+    public SnapshotName onInstalled() throws IOException {
+        SnapshotName installed = findNewest();
+        if (installed == null) {
+            throw new IOException("no snapshot found after installation: directory=" + directory.snapshots());
+        }
+        DurableFile.force(installed.file());
+        DurableFile.force(directory.snapshots());
+        DurableFile.force(directory.path());
+        return installed;
+    }
+
+    /** Returns the last index in the newest snapshot, or -1. */
+    public long latestIndex() {
+        SnapshotHandle newest = latest;
+        return newest == null ? -1 : newest.name().index();
+    }
+
+    public EntryId latestEntry() {
+        SnapshotHandle newest = latest;
+        return newest == null ? EntryId.NONE : newest.name().entry();
+    }
+
+    /** Returns the newest snapshot, or null. */
+    public @Nullable SnapshotHandle latest() {
+        return latest;
+    }
+
+    /** Returns scratch space for the idempotency keys of one replica. */
+    public KeyFile newKeyFile() {
+        return new KeyFile(directory.temporary());
+    }
+
+    public RaftDirectory directory() {
+        return directory;
+    }
+
+    public SnapshotFile.Identity identity() {
+        return identity;
+    }
+
+    /** Lists the snapshots under a group's directory that were renamed as damaged. */
+    public static List<Path> findSetAside(RaftDirectory group) {
+        try {
+            return FileTree.list(group.snapshots(), "*" + DAMAGED_SUFFIX);
+        } catch (IOException | DirectoryIteratorException e) {
+            return List.of(); // the directory may not exist yet
+        }
+    }
+
+    public List<Path> files() throws IOException {
+        return list().stream().map(SnapshotName::file).toList();
+    }
+
+    /** Lists the snapshots, newest first. */
+    public List<SnapshotName> list() throws IOException {
+        return SnapshotName.in(directory.snapshots());
+    }
+}

@@ -1,0 +1,74 @@
+package io.dsfm.ratis.stored.snapshot;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+
+/**
+ * Paces, counts and cancels the writing of one large file, such as a snapshot.
+ *
+ * <p>A paced file is fsynced in small steps. Otherwise the operating system would write it out in one burst, and an
+ * fsync of the log would wait for all of it.
+ *
+ * <p>Threading: one thread writes; any thread may call the public methods.
+ */
+public final class WriteControl {
+
+    /** A few milliseconds of disk time. */
+    private static final int FSYNC_BYTES = 1 << 20;
+
+    private final boolean isPaced;
+    private volatile long bytes;
+    private volatile boolean isCancelled;
+
+    /** Creates the control. Pacing slows the writer down to the speed of the disk. */
+    public WriteControl(boolean isPaced) {
+        this.isPaced = isPaced;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    /** Makes the next write throw an {@link IOException}. */
+    public void cancel() {
+        isCancelled = true;
+    }
+
+    public boolean isCancelled() {
+        return isCancelled;
+    }
+
+    /** Returns an unbuffered stream to the file, which the caller keeps ownership of. */
+    public OutputStream to(FileChannel file) {
+        return new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] source, int offset, int length) throws IOException {
+                for (int done = 0; done < length; ) {
+                    done += writeStep(file, source, offset + done, length - done);
+                }
+            }
+        };
+    }
+
+    /** Writes up to the next fsync, and returns the number of bytes written. */
+    private int writeStep(FileChannel file, byte[] source, int offset, int length) throws IOException {
+        if (isCancelled) {
+            throw new IOException("the snapshot was cancelled");
+        }
+        long before = bytes;
+        int untilFsync = FSYNC_BYTES - (int) (before % FSYNC_BYTES);
+        int written = file.write(ByteBuffer.wrap(source, offset, Math.min(length, untilFsync)));
+        bytes = before + written;
+        if (isPaced && written == untilFsync) {
+            file.force(false);
+        }
+        return written;
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Snapshot files: their format, atomic publication, transfer between nodes and pruning. {@code node.snapshot} takes and
+ * loads them.
+ */
+@NullMarked
+package io.dsfm.ratis.stored.snapshot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,46 @@
+package io.dsfm.ratis.support.disk;
+
+import java.io.FileNotFoundException;
+import java.nio.file.FileSystemException;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Recognizes I/O failures that do not indicate damaged data, such as a full disk or a file that cannot be opened. */
+public final class DiskFault {
+
+    /** Matched by message, because Java has no exception type for a full disk. */
+    private static final List<String> FULL =
+            List.of("No space left on device", "Disk quota exceeded", "There is not enough space on the disk");
+
+    private DiskFault() {}
+
+    /** Whether the disk is full or the user's quota is exhausted. */
+    public static boolean isFull(Throwable failure) {
+        return causes(failure).anyMatch(cause -> FULL.stream().anyMatch(String.valueOf(cause.getMessage())::contains));
+    }
+
+    /** Whether the failure was caused by the environment rather than by a file's content. */
+    public static boolean isEnvironmental(Throwable failure) {
+        return isFull(failure)
+                || causes(failure)
+                        .anyMatch(cause ->
+                                cause instanceof FileSystemException || cause instanceof FileNotFoundException);
+    }
+
+    /** Appends the root cause to {@code what}, unless it is already included, to make a self-contained message. */
+    public static String explain(String what, Throwable failure) {
+        Throwable deepest = rootCause(failure);
+        String message = deepest.getMessage();
+        String reason = message == null ? deepest.getClass().getSimpleName() : message;
+        return what + (isFull(failure) ? ": the disk is full" : "") + (what.contains(reason) ? "" : ": " + reason);
+    }
+
+    public static Throwable rootCause(Throwable failure) {
+        return causes(failure).reduce((outer, inner) -> inner).orElseThrow();
+    }
+
+    public static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+    }
+}

@@ -1,0 +1,33 @@
+package io.dsfm.ratis.support.thread;
+
+import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Creates named daemon threads. */
+public final class Daemons {
+
+    private Daemons() {}
+
+    /** A factory of daemon threads with this name, which belong to the caller's {@linkplain NodeThreads node}. */
+    public static ThreadFactory named(String name) {
+        return in(NodeThreads.current(), NodeThreads.name(name));
+    }
+
+    /** A factory of daemon threads that belong to no node. */
+    public static ThreadFactory shared(String name) {
+        return task -> in(NodeThreads.outside(), name).newThread(task);
+    }
+
+    private static ThreadFactory in(@Nullable ThreadGroup group, String name) {
+        return task -> {
+            Thread thread = new Thread(group, task, name);
+            thread.setDaemon(true);
+            return thread;
+        };
+    }
+
+    /** Runs the task on a new daemon thread. */
+    public static void start(String name, Runnable task) {
+        named(name).newThread(task).start();
+    }
+}

@@ -1,0 +1,56 @@
+package io.dsfm.ratis.support.thread;
+
+import java.util.ArrayDeque;
+import org.jctools.queues.atomic.MpscAtomicArrayQueue;
+
+/**
+ * Tasks that an instance runs between entries, each once it has executed up to a given index.
+ *
+ * <p>Threading: any thread offers; the instance's thread runs the tasks.
+ */
+public final class TaskQueue {
+
+    private static final int WAITING_MAX = 65_536;
+    private static final int TASKS_PER_TURN = 256;
+
+    /** A task that is due once {@code index} has been executed. */
+    private record Waiting(long index, Runnable task) {}
+
+    private final MpscAtomicArrayQueue<Waiting> tasks = new MpscAtomicArrayQueue<>(WAITING_MAX);
+    /** Dequeued, but not yet due. */
+    private final ArrayDeque<Waiting> notDue = new ArrayDeque<>();
+
+    /** Returns false if the queue is full. */
+    public boolean offer(long index, Runnable task) {
+        return tasks.offer(new Waiting(index, task));
+    }
+
+    /** Runs a batch of the tasks that are due at {@code executedIndex}; returns whether there were any. */
+    public boolean run(long executedIndex) {
+        int done = 0;
+        while (!notDue.isEmpty() && notDue.peek().index() <= executedIndex) {
+            notDue.poll().task().run();
+            done++;
+        }
+        Waiting next;
+        while (done < TASKS_PER_TURN && (next = tasks.relaxedPoll()) != null) {
+            if (next.index() > executedIndex) {
+                notDue.add(next);
+            } else {
+                next.task().run();
+                done++;
+            }
+        }
+        return done > 0;
+    }
+
+    /** Whether no tasks are pending, due or not. */
+    public boolean isEmpty() {
+        return notDue.isEmpty() && tasks.isEmpty();
+    }
+
+    /** The number of tasks not yet dequeued. */
+    public int size() {
+        return tasks.size();
+    }
+}

@@ -1,5 +1,0 @@
-/** Threading primitives: serialized inline work, wake-up signals, and fatal error reporting. */
-@NullMarked
-package io.dsfm.ratis.thread;
-
-import org.jspecify.annotations.NullMarked;

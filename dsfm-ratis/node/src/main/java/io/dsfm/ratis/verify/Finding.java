@@ -1,4 +1,0 @@
-package io.dsfm.ratis.verify;
-
-/** A damaged or missing file with its problem, and what the operator can do. */
-public record Finding(String what, String remedy) {}

@@ -1,8 +1,0 @@
-/**
- * Warms up a fresh JVM by running the leader's code paths beside the running node, and builds the class
- * archive.
- */
-@NullMarked
-package io.dsfm.ratis.warmup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,134 @@
+package io.dsfm.ratis.node.request.input;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dsfm.ratis.core.EntryId;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class PipelineTest {
+
+    private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final Pipeline pipeline = new Pipeline(3);
+    private long index;
+    private long nanos = -5 * MILLISECOND;
+
+    @Test
+    void aReleaseMakesRoomAtTheLimit() {
+        append();
+        append();
+        assertThat(pipeline.isFull()).isFalse();
+        append();
+        pipeline.onReleased(0, nanos);
+        assertThat(pipeline.isFull()).isTrue();
+        pipeline.onReleased(1, nanos);
+        assertThat(pipeline.isFull()).isFalse();
+    }
+
+    @Test
+    void entriesOfAnEarlierTermTakeNoRoom() {
+        index = 500;
+        append();
+        append();
+        append();
+        pipeline.onTerm(1);
+        assertThat(pipeline.isFull()).isTrue();
+        pipeline.onTerm(3);
+        assertThat(pipeline.isFull()).isFalse();
+    }
+
+    @Test
+    void aDistantMajorityGetsEveryInputAtOnce() {
+        replicate(100, 15 * MILLISECOND);
+        replicate(100, 25 * MILLISECOND);
+        append();
+        assertThat(holdsBackOneInput()).isFalse();
+    }
+
+    @Test
+    void oneSlowEntryIsNoCongestion() {
+        replicate(100, MILLISECOND);
+        replicate(1, 5 * MILLISECOND);
+        append();
+        assertThat(holdsBackOneInput()).isFalse();
+    }
+
+    @Test
+    void duringCongestionASmallEntryWaitsUntilNothingIsInFlight() {
+        congest();
+        assertThat(holdsBackOneInput()).isFalse();
+        append();
+        assertThat(holdsBackOneInput()).isTrue();
+        pipeline.onReleased(index, nanos + 3 * MILLISECOND);
+        assertThat(holdsBackOneInput()).isFalse();
+    }
+
+    @Test
+    void duringCongestionEachFurtherEntryMustBeLarger() {
+        congest();
+        for (int inFlight = 1; inFlight <= 2; inFlight++) {
+            append();
+            int inputs = inFlight * Pipeline.WORTHWHILE_INPUTS;
+            int bytes = inFlight * Pipeline.WORTHWHILE_BYTES;
+            assertThat(pipeline.holdsBack(inputs - 1, bytes - 1, nanos)).isTrue();
+            assertThat(pipeline.holdsBack(inputs, 1, nanos)).isFalse();
+            assertThat(pipeline.holdsBack(1, bytes, nanos)).isFalse();
+        }
+    }
+
+    @Test
+    void aStuckEntryHoldsNothingBack() {
+        congest();
+        append();
+        nanos += Pipeline.HOLD_NANOS;
+        assertThat(holdsBackOneInput()).isFalse();
+    }
+
+    @Test
+    void congestionEndsWhenLatencyFalls() {
+        congest();
+        replicate(20, MILLISECOND);
+        append();
+        assertThat(holdsBackOneInput()).isFalse();
+    }
+
+    /** As when the nearest follower fails. */
+    @Test
+    void aLastingRiseBecomesTheNewMinimum() {
+        congest();
+        replicate((int) (2 * Congestion.PERIOD_NANOS / (10 * MILLISECOND)), 10 * MILLISECOND);
+        append();
+        assertThat(holdsBackOneInput()).isFalse();
+    }
+
+    @Test
+    void theMinimumExpiresWhileTheGroupIsIdle() {
+        replicate(1, MILLISECOND);
+        nanos += 2 * Congestion.PERIOD_NANOS;
+        replicate(20, 10 * MILLISECOND);
+        append();
+        assertThat(holdsBackOneInput()).isFalse();
+    }
+
+    private void congest() {
+        replicate(1, MILLISECOND);
+        replicate(20, 3 * MILLISECOND);
+    }
+
+    private void replicate(int entries, long latencyNanos) {
+        for (int i = 0; i < entries; i++) {
+            append();
+            nanos += latencyNanos;
+            pipeline.onReleased(index, nanos);
+        }
+    }
+
+    private void append() {
+        pipeline.add(new EntryId(1, ++index), nanos);
+    }
+
+    private boolean holdsBackOneInput() {
+        return pipeline.holdsBack(1, 64, nanos);
+    }
+}
