@@ -1,6 +1,10 @@
 package io.dsfm.ratis.application.host;
 
+import static java.util.Objects.requireNonNull;
+
+import io.dsfm.ratis.application.jar.Build;
 import io.dsfm.ratis.config.InstanceProfile;
+import io.dsfm.ratis.config.NodeConfig;
 import io.dsfm.ratis.config.ProcessOptions;
 import io.dsfm.ratis.core.MachineLostException;
 import io.dsfm.statemachine.StateMachine;
@@ -54,6 +58,14 @@ public final class RemoteMachines {
         this.outputBytesMax = outputBytesMax;
         this.timeout = timeout;
         this.process = start();
+    }
+
+    /** Starts the host process of an out-of-process build, without waiting for it. */
+    public static RemoteMachines of(Build build, NodeConfig config) throws IOException {
+        InstanceProfile profile = build.profile();
+        int outputBytes = config.limits().outputBytes();
+        Duration timeout = config.arbiter().stall();
+        return new RemoteMachines(profile, requireNonNull(profile.process()), build.provider(), outputBytes, timeout);
     }
 
     public void onLost(Runnable lost) {

@@ -5,6 +5,9 @@ import java.io.IOException;
 /** A request to another node failed. Unless the message says otherwise, the request may or may not have arrived. */
 public final class PeerException extends IOException {
 
+    /** The rejection of a {@code PROGRESS} request that a node does not know. */
+    public static final String UNSUPPORTED = "not a request: PROGRESS";
+
     private static final long serialVersionUID = 1;
 
     private final boolean isLinkLost;
@@ -28,6 +31,12 @@ public final class PeerException extends IOException {
     /** There was no link, so nothing was sent. */
     public static PeerException withoutLink(String message) {
         return new PeerException(message, false, true);
+    }
+
+    /** Whether a request failed because the other node does not know it. The oldest versions word that differently. */
+    public static boolean isUnsupported(Throwable failure) {
+        String reason = String.valueOf(failure.getMessage());
+        return reason.contains(UNSUPPORTED) || reason.contains("not a question: PROGRESS");
     }
 
     /** Whether the link was lost while the request was in flight. It may be back already. */

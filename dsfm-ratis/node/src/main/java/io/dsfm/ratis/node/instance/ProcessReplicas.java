@@ -35,7 +35,8 @@ public final class ProcessReplicas {
 
     /** Starts the process without waiting for it. */
     public static ProcessReplicas start(Build build, NodeConfig config, SnapshotStore store) throws IOException {
-        return new ProcessReplicas(build.startProcess(config), config.limits().outputBytes(), store);
+        return new ProcessReplicas(
+                RemoteMachines.of(build, config), config.limits().outputBytes(), store);
     }
 
     /** Returns a state machine in its initial state, and invalidates the previous one. */

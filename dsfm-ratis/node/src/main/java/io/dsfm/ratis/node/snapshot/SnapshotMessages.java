@@ -1,6 +1,7 @@
 package io.dsfm.ratis.node.snapshot;
 
 import io.dsfm.ratis.core.EntryId;
+import io.dsfm.ratis.network.peer.PeerException;
 import io.dsfm.ratis.node.release.stream.StateDigests;
 import io.dsfm.ratis.node.snapshot.SnapshotTurns.Phase;
 import java.nio.ByteBuffer;
@@ -8,24 +9,15 @@ import java.nio.ByteBuffer;
 /**
  * The requests and replies about snapshots, big endian. A request starts with its kind. Readers ignore trailing bytes.
  *
- * <p>They travel as requests of type {@code PROGRESS}. Older nodes reject those with {@link #UNSUPPORTED} and keep the
+ * <p>They travel as requests of type {@code PROGRESS}. Older nodes reject those with {@link PeerException#UNSUPPORTED} and keep the
  * connection open, whereas an unknown message type would close it.
  */
 public final class SnapshotMessages {
-
-    /** The rejection of a request that a node does not know. */
-    static final String UNSUPPORTED = "not a request: PROGRESS";
 
     static final byte POLL = 1;
     static final byte READ = 2;
 
     private SnapshotMessages() {}
-
-    /** Whether a request failed because the other node does not know it. The oldest versions word that differently. */
-    public static boolean isUnsupported(Throwable failure) {
-        String reason = String.valueOf(failure.getMessage());
-        return reason.contains(UNSUPPORTED) || reason.contains("not a question: PROGRESS");
-    }
 
     /** Leader to member: asks for a {@link Report}. See {@link SnapshotTurns.Poll} for the grant. */
     record Poll(long term, long grantIndex) {

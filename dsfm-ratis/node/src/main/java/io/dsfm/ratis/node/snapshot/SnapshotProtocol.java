@@ -159,7 +159,7 @@ public final class SnapshotProtocol implements AutoCloseable {
                 .whenComplete((report, failure) -> update(schedule, current -> {
                     if (failure == null) {
                         current.onReport(node, report);
-                    } else if (SnapshotMessages.isUnsupported(failure)) {
+                    } else if (PeerException.isUnsupported(failure)) {
                         current.onReport(node, SnapshotTurns.Report.UNABLE);
                     } else {
                         current.onUnreachable(node);
@@ -187,7 +187,7 @@ public final class SnapshotProtocol implements AutoCloseable {
                     CompletableFuture.completedFuture(
                             onPoll(SnapshotMessages.Poll.decode(in)).encode());
                 case SnapshotMessages.READ -> server.read(SnapshotMessages.Read.decode(in));
-                default -> failed(SnapshotMessages.UNSUPPORTED);
+                default -> failed(PeerException.UNSUPPORTED);
             };
         } catch (BufferUnderflowException e) {
             return failed("malformed snapshot request: from=" + from + ", bytes=" + body.length);

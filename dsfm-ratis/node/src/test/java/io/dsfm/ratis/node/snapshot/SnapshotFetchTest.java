@@ -71,11 +71,11 @@ final class SnapshotFetchTest {
 
     @Test
     void theRejectionsOfOlderNodesAreToldFromOtherFailures() {
-        assertThat(SnapshotMessages.isUnsupported(new PeerException("node=n2, not a question: PROGRESS")))
+        assertThat(PeerException.isUnsupported(new PeerException("node=n2, not a question: PROGRESS")))
                 .isTrue();
-        assertThat(SnapshotMessages.isUnsupported(new PeerException("node=n2, not a request: PROGRESS")))
+        assertThat(PeerException.isUnsupported(new PeerException("node=n2, not a request: PROGRESS")))
                 .isTrue();
-        assertThat(SnapshotMessages.isUnsupported(new PeerException("request timed out: message=PROGRESS")))
+        assertThat(PeerException.isUnsupported(new PeerException("request timed out: message=PROGRESS")))
                 .isFalse();
     }
 

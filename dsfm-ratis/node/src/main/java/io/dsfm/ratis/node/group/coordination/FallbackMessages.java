@@ -3,14 +3,13 @@ package io.dsfm.ratis.node.group.coordination;
 import io.dsfm.ratis.core.FallbackPoll;
 import io.dsfm.ratis.core.FallbackPoll.Question;
 import io.dsfm.ratis.core.FallbackVerdict;
-import io.dsfm.ratis.node.snapshot.SnapshotMessages;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The request and reply of a {@link FallbackPoll}, big endian. They travel like {@link SnapshotMessages}, so older nodes
+ * The request and reply of a {@link FallbackPoll}, big endian. They travel like {@code SnapshotMessages}, so older nodes
  * reject the request and keep the connection open. Readers ignore trailing bytes.
  *
  * <pre>
@@ -20,7 +19,7 @@ import java.util.stream.IntStream;
  */
 public final class FallbackMessages {
 
-    /** Follows the kinds of {@link SnapshotMessages}. */
+    /** Follows the kinds of {@code SnapshotMessages}. */
     private static final byte KIND = 3;
 
     private static final int HEAD_BYTES = 2 + Integer.BYTES;

@@ -9,7 +9,6 @@ import io.dsfm.ratis.network.peer.PeerNetwork;
 import io.dsfm.ratis.node.group.membership.Members;
 import io.dsfm.ratis.node.release.Execution;
 import io.dsfm.ratis.node.release.FallbackPeers;
-import io.dsfm.ratis.node.snapshot.SnapshotMessages;
 import io.dsfm.ratis.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +35,7 @@ public record FallbackProtocol(String self, Members members, PeerNetwork network
         byte[] body =
                 FallbackMessages.encode(new FallbackMessages.Ask(request.isDecisionNeeded(), request.questions()));
         return network.ask(request.voter(), PeerMessage.PROGRESS, body)
-                .exceptionallyCompose(failure -> SnapshotMessages.isUnsupported(failure)
+                .exceptionallyCompose(failure -> PeerException.isUnsupported(failure)
                         ? CompletableFuture.completedFuture(new byte[0])
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(reply ->

@@ -33,7 +33,7 @@ final class MachineFactory {
         this.profile = build.profile();
         this.provider = build.provider();
         this.timeout = config.arbiter().stall();
-        this.processes = profile.process() == null ? null : build.startProcess(config);
+        this.processes = profile.process() == null ? null : RemoteMachines.of(build, config);
     }
 
     /**
